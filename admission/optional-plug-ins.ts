@@ -5,7 +5,7 @@
 import { AdmissionSettingsError } from './configuration/admission-configuration.js';
 import { eventLimits } from './configuration/event-limits.js';
 import { imagePolicy } from './configuration/image-policy.js';
-import { limitedResources } from '../schemas/kinds/quota/limited-resources.js';
+import { limitedResources } from './configuration/limited-resources.js';
 import { nodeSelectors } from './configuration/node-selectors.js';
 import { podSecuritySettings } from './configuration/pod-security-settings.js';
 import { tolerationRules } from './configuration/toleration-rules.js';

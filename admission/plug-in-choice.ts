@@ -1,11 +1,11 @@
 /** The administrator's selection and configuration of admission plugins. */
-import type { LimitedResource } from '../schemas/kinds/quota/limited-resources.js';
-import type { PodSecuritySettings } from './configuration/pod-security-settings.js';
 import type { KindCatalog } from '../runtime/kinds/kind-catalog.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { KnownObjects } from '../runtime/writes/known-objects.js';
 import type { AdmissionPlugIn } from '../runtime/writes/plug-in.js';
 import type { ResourceClient } from '../runtime/writes/resource-client.js';
+import type { LimitedResource } from '../schemas/kinds/quota/uncovered-usage.js';
+import type { PodSecuritySettings } from './configuration/pod-security-settings.js';
 import type { Rights } from './permissions/process-rights.js';
 
 export interface OptionalPlugInParts {

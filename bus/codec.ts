@@ -4,7 +4,7 @@
  * of the traffic is API objects that are already serialized. Every message is therefore self-contained.
  */
 import { addExtension, Packr, Unpackr } from 'msgpackr';
-import { ExactNumber } from '../schemas/openapi/exact-number.js';
+import { ExactNumber } from '../schemas/json/exact-number.js';
 import { bufferOf } from '../schemas/meta/buffer-of.js';
 
 /** The received bytes are not a valid bus message. */

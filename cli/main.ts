@@ -2,8 +2,11 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
+import { setStartCommand } from '../client/start-command.js';
 import { setGeneratedFolder } from '../schemas/openapi/load.js';
-import { examples } from '../server/process/command-line.js';
+import { examples, commandLine } from '../server/process/command-line.js';
+import { troupeVersion } from '../server/process/version.js';
+import { folderName } from '../server/flags/shared-flags.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
@@ -14,12 +17,11 @@ import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addRoles, addUp } from './commands/process-commands.js';
 import { addUsers } from './commands/users/user-commands.js';
-import { folderName, jsonOnly } from './flags/shared-flags.js';
+import { jsonOnly } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
 import { outlivesItsReader } from './left-reader.js';
-import { troupeVersion } from '../server/process/version.js';
 
 const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
@@ -29,6 +31,7 @@ async function main(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) outlivesItsReader(stream);
   useCompileCache(buildFolder);
   setGeneratedFolder(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
+  setStartCommand(commandLine('up'));
   const words = helpAsFlag(argv.slice(2));
   const [word = 'up', ...rest] = words;
   try {

@@ -10,7 +10,7 @@ import { buffer, text } from 'node:stream/consumers';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { parseJson } from '../schemas/encoding/parse-json.js';
 import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
-import { commandLine } from '../server/process/command-line.js';
+import { startCommand } from './start-command.js';
 
 export interface Status {
   readonly kind?: string;
@@ -134,7 +134,7 @@ function loadInto(config: KubeConfig, { kubeconfig, data }: ConnectOptions): Kub
   const files = chosen ? [chosen] : file.split(path.delimiter).filter(Boolean);
   if (!files.some((name) => existsSync(name))) {
     throw new Error(
-      `there is no ${file}: \`${commandLine('up')}\` starts a cluster and writes ./.troupe/admin.kubeconfig; --data DIR or KUBECONFIG name another`,
+      `there is no ${file}: \`${startCommand()}\` starts a cluster and writes ./.troupe/admin.kubeconfig; --data DIR or KUBECONFIG name another`,
     );
   }
   if (files.length > 1) config.loadFromDefault();
@@ -165,8 +165,7 @@ export async function readServerError(response: IncomingMessage): Promise<Server
 }
 
 function connectionProblem(error: NodeJS.ErrnoException, server: string): string {
-  if (error.code === 'ECONNREFUSED')
-    return `nothing answers at ${server}: is Troupe running? (\`${commandLine('up')}\`)`;
+  if (error.code === 'ECONNREFUSED') return `nothing answers at ${server}: is Troupe running? (\`${startCommand()}\`)`;
   if (error.code === 'CERT_NOT_YET_VALID' || error.code === 'CERT_HAS_EXPIRED')
     return `cannot verify ${server}: ${error.message}. Check the clocks of this machine and of the cluster, then get a new kubeconfig`;
   if (error.code?.includes('CERT') || error.code?.startsWith('ERR_TLS'))

@@ -1,7 +1,7 @@
 /**
  * Lists all controllers. Each controller's class declares its other properties: see runtime/reconcile/controller.ts.
  */
-import { hiddenKinds, kinds as builtInKinds } from '../../schemas/kinds/registry.js';
+import { hiddenKinds, kinds as builtInKinds } from '../../schemas/kind-registry.js';
 import type { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import type { FrontProxy, RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import type { UsageReader } from '../../runtime/usage/usage-reader.js';
@@ -50,7 +50,7 @@ import { NodeIpamController } from './nodes/node-ipam-controller.js';
 import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
 import { jobWorkload } from './workloads/job/job-workload.js';
-import { TtlAfterFinishedController } from './workloads/job/ttl-after-finished-controller.js';
+import { TtlAfterFinishedController } from './workloads/ttl-after-finished-controller.js';
 import { MetricAdapters } from './autoscaling/metric-adapters.js';
 import { PodAutoscaler } from './autoscaling/pod-autoscaler.js';
 import { PodGarbageCollector } from './cleanup/pod-garbage-collector.js';

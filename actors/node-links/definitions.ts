@@ -2,8 +2,8 @@
 import type { ActorContext, ActorDefinition } from '../../runtime/actor/actor.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { nodeFeeds } from '../../schemas/messages/node-link-feeds.js';
 import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import { nodeFeeds } from '../../schemas/messages/node-feeds.js';
 import { ConfigWatch } from './config-watch.js';
 import { EdgeSecrets } from './edge-secrets.js';
 import { SharedFeeds } from './feeds/shared-feeds.js';

@@ -7,10 +7,10 @@ import { mentionedSecrets } from '../../networking/ingress/mentioned-secrets.js'
 import { isHash } from '../../networking/proxy/read-users.js';
 import { gatewayAuthorities, gatewaySecrets, policyAuthorities } from '../../networking/gateway-api/gateway-secrets.js';
 import { ingressFeed } from '../../schemas/messages/edge-feeds.js';
-import { backendPolicyFeed, gatewayFeed, listenerSetFeed } from '../../networking/gateway-api/gateway-feeds.js';
-import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
+import { backendPolicyFeed, gatewayFeed, listenerSetFeed } from '../../schemas/messages/gateway-feeds.js';
 import { edgeNodeFeed, isEdgeNode } from '../../schemas/messages/edge-node-feed.js';
 import type { ConfigMap, ObjectKey, Secret } from '../../schemas/meta/object.js';
+import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
 
 const namedSecrets: ViewSpec<readonly ObjectKey[]> = {
   type: ingressFeed.type,

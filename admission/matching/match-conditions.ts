@@ -3,7 +3,7 @@ import type { IMatchCondition } from 'kubernetes-models/admissionregistration.k8
 import { BOOL } from '../../schemas/cel/types/type.js';
 import { type Compiled, compiledFor } from '../../schemas/kinds/admission/admission-expression.js';
 import { compiledVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
-import { BudgetError, Evaluation, type Facts } from '../policies/evaluation.js';
+import { BudgetError, Evaluation, type Facts } from './evaluation.js';
 
 /** The CEL cost budget for all conditions of one webhook or policy. */
 const COST_MAX = 2_500_000;

@@ -1,7 +1,7 @@
 /** Describes a write for webhooks and policy expressions: an AdmissionRequest without its UID and objects. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { AdmissionRequest, Operation } from '../../runtime/writes/plug-in.js';
-import { kindOf, placeOf, resourceOf } from '../webhooks/write-names.js';
+import { kindOf, placeOf, resourceOf } from './write-names.js';
 
 const OPTIONS: Readonly<Record<Operation, string | undefined>> = {
   CREATE: 'CreateOptions',

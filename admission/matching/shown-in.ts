@@ -2,7 +2,7 @@
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { WriteKind } from '../../runtime/writes/plug-in.js';
-import { hasOwnKind } from '../webhooks/write-names.js';
+import { hasOwnKind } from './write-names.js';
 
 /** Objects of a subresource's own kind are not converted. */
 export function shownIn(version: KindDefinition, object: KubeObject, write: WriteKind): KubeObject {

@@ -1,6 +1,6 @@
 /** DefaultStorageClass: gives a claim without a class the default one, before it can be bound. */
 import type { PersistentVolumeClaim, StorageClass } from '../../schemas/meta/object.js';
-import { namesClass } from '../../schemas/kinds/storage/claim-spec.js';
+import { namesClass } from '../../schemas/kinds/pod/claim-spec.js';
 import { defaultClassOf, storageClass } from '../../schemas/kinds/storage/storage-class.js';
 import type { KnownObjects } from '../../runtime/writes/known-objects.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';

@@ -4,10 +4,10 @@
  */
 import { ForbiddenError } from '../../schemas/errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { quoted } from '../../schemas/meta/field-errors.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { KnownObjects } from '../../runtime/writes/known-objects.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { quoted } from '../../schemas/go/quote.js';
 
 /** Returns the features that the update needs, with Kubernetes' names and in its order. */
 function neededFeatures({ spec: after }: Pod, { spec: before }: Pod): readonly string[] {

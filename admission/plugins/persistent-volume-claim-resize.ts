@@ -1,6 +1,6 @@
 /** PersistentVolumeClaimResize: a claim may grow only if its StorageClass allows volume expansion. */
 import { ForbiddenError } from '../../schemas/errors.js';
-import { storageClassOf } from '../../schemas/kinds/storage/claim-spec.js';
+import { storageClassOf } from '../../schemas/kinds/pod/claim-spec.js';
 import { storageClass } from '../../schemas/kinds/storage/storage-class.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { compareQuantities } from '../../schemas/meta/quantity.js';

@@ -4,10 +4,10 @@
 import { ForbiddenError } from '../../schemas/errors.js';
 import { amountsOf, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { quoted } from '../../schemas/meta/field-errors.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import type { KnownObjects } from '../../runtime/writes/known-objects.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { quoted } from '../../schemas/go/quote.js';
 
 const OS = 'kubernetes.io/os';
 const COMPARED = ['cpu', 'memory'];

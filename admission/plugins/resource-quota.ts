@@ -2,13 +2,12 @@
  * ResourceQuota: charges a write to its namespace's quotas before it is committed. Runs last, so that only writes which
  * all other plugins admit are charged.
  */
-import type { LimitedResource } from '../../schemas/kinds/quota/limited-resources.js';
 import { ForbiddenError, StatusError } from '../../schemas/errors.js';
 import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
 import { whyRefused } from '../../schemas/kinds/quota/charges.js';
 import { isUncounted, measuredTypes, usageOf } from '../../schemas/kinds/quota/object-usage.js';
 import { isConcerned, limitedBy, type ResourceQuota, takenFrom } from '../../schemas/kinds/quota/quota-usage.js';
-import { mayNeedQuota, whyUncovered } from '../../schemas/kinds/quota/uncovered-usage.js';
+import { mayNeedQuota, whyUncovered, type LimitedResource } from '../../schemas/kinds/quota/uncovered-usage.js';
 import type { Amounts } from '../../schemas/kinds/quota/usage.js';
 import { whyUnsaid } from '../../schemas/kinds/quota/unsaid-resources.js';
 import type { Charge } from '../../schemas/messages/account.js';

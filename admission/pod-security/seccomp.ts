@@ -1,5 +1,5 @@
 /** Containers don't ask the kernel for everything. */
-import { quoted } from '../../schemas/meta/field-errors.js';
+import { quoted } from '../../schemas/go/quote.js';
 import {
   type Check,
   counted,

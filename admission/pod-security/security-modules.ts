@@ -1,5 +1,5 @@
 /** AppArmor and SELinux stay as the node has them. */
-import { quoted } from '../../schemas/meta/field-errors.js';
+import { quoted } from '../../schemas/go/quote.js';
 import { type Check, counted, type Judge, listed, type SecurityContext, settersOf, valuesIn } from './check.js';
 
 const APPARMOR = 'container.apparmor.security.beta.kubernetes.io/';

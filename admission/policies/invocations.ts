@@ -7,9 +7,9 @@ import type { Turn } from '../../runtime/process/turn.js';
 import { ruledVersion } from '../matching/ruled-version.js';
 import { isSelected, type Selectors } from '../matching/selected.js';
 import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import { placeOf } from '../webhooks/write-names.js';
+import { placeOf } from '../matching/write-names.js';
 import type { Binding, BoundPolicy, Policy } from './bound-policies.js';
-import type { FactParts } from './facts.js';
+import type { FactParts } from '../matching/facts.js';
 import { ConfigurationError, paramDefinition, parametersOf } from './parameters.js';
 
 /** One evaluation of a policy. */

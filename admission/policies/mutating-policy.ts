@@ -5,7 +5,7 @@ import { compiledMutation, mutationText } from '../../schemas/kinds/admission/mu
 import { compiledVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { areMet, compiledConditions, type MatchConditions } from '../matching/match-conditions.js';
-import { Evaluation, type Facts } from './evaluation.js';
+import { Evaluation, type Facts } from '../matching/evaluation.js';
 import { MutationError, withParts, withPatch } from './mutated-object.js';
 import type { ObjectForm } from './object-form.js';
 

@@ -5,7 +5,7 @@ import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ValueSchema } from '../../schemas/meta/value-schema.js';
 import { structureOf } from '../../schemas/openapi/structural.js';
-import { hasOwnKind, kindOf } from '../webhooks/write-names.js';
+import { hasOwnKind, kindOf } from '../matching/write-names.js';
 import { MutationError } from './mutated-object.js';
 
 export interface ObjectForm {

@@ -3,9 +3,9 @@ import type { IValidatingAdmissionPolicyBindingSpec } from 'kubernetes-models/ad
 import { ForbiddenError, StatusError } from '../../schemas/errors.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import { placeOf } from '../webhooks/write-names.js';
+import { placeOf } from '../matching/write-names.js';
 import type { BoundPolicy } from './bound-policies.js';
-import { factsOf } from './facts.js';
+import { factsOf } from '../matching/facts.js';
 import { invocationsOf, type PolicyParts } from './invocations.js';
 import { type ValidatingPolicy, type Violation, violationsOf } from './validating-policy.js';
 

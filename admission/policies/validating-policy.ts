@@ -10,8 +10,8 @@ import {
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { areMet, compiledConditions, isConditionFailure, type MatchConditions } from '../matching/match-conditions.js';
 import type { Turn } from '../../runtime/process/turn.js';
-import { answeredBy } from '../permissions/asked-rights.js';
-import { BudgetError, Evaluation, type Facts } from './evaluation.js';
+import { answeredBy } from '../matching/asked-rights.js';
+import { BudgetError, Evaluation, type Facts } from '../matching/evaluation.js';
 
 export type ValidatingPolicy = KubeObject & { readonly spec: IValidatingAdmissionPolicySpec };
 

@@ -9,7 +9,7 @@ import {
   type ServiceSpec,
 } from '../../schemas/kinds/networking/service-spec.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
-import type { IpFamily } from '../../schemas/meta/ip-address.js';
+import type { IpFamily } from '../../schemas/go/ip-address.js';
 import type { Service } from '../../schemas/meta/object.js';
 import type { Reservations } from './reservations.js';
 import { type ServiceStock, StockError } from './service-stock.js';

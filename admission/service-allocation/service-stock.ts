@@ -12,7 +12,7 @@ import {
   parseIp,
   parseIpRange,
   sizeOf,
-} from '../../schemas/meta/ip-address.js';
+} from '../../schemas/go/ip-address.js';
 import { freeNumbers } from './free-numbers.js';
 import type { ReservationParts, Reservations } from './reservations.js';
 

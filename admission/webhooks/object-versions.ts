@@ -9,7 +9,7 @@ import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { webhookConversion, type WebhookParts } from '../../runtime/webhooks/webhook-conversion.js';
 import { shownIn } from '../matching/shown-in.js';
 import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import { hasOwnKind } from './write-names.js';
+import { hasOwnKind } from '../matching/write-names.js';
 
 export class ObjectVersions {
   constructor(private readonly parts: WebhookParts & { readonly kinds: KindCatalog }) {}

@@ -7,7 +7,7 @@ import { structureOf } from '../../schemas/openapi/structural.js';
 import { typeNamed } from '../../schemas/openapi/table.js';
 import { applyJsonPatch } from '../../schemas/patch/json-patch.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
-import { hasOwnKind, kindOf } from './write-names.js';
+import { hasOwnKind, kindOf } from '../matching/write-names.js';
 
 /**
  * Returns the pruned and defaulted object. Throws InternalError if the patch does not apply or changes the kind, and

@@ -2,10 +2,10 @@
 import { ForbiddenError } from '../../schemas/errors.js';
 import { areMet, compiledConditions, isConditionFailure, type MatchConditions } from '../matching/match-conditions.js';
 import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import { type FactParts, factsOf } from '../policies/facts.js';
-import { answeredBy } from '../permissions/asked-rights.js';
+import { type FactParts, factsOf } from '../matching/facts.js';
+import { answeredBy } from '../matching/asked-rights.js';
 import type { AdmissionWebhook, Invocation } from './admission-webhook.js';
-import { placeOf } from './write-names.js';
+import { placeOf } from '../matching/write-names.js';
 
 /** Keyed by the webhook object, which is replaced whenever its configuration changes. */
 const compiled = new WeakMap<AdmissionWebhook, MatchConditions>();

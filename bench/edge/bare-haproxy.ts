@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { PIPE_NUMBER } from '../../node-agent/ingress-proxy/haproxy/request-pipe.js';
+import { PIPE_NUMBER } from '../../node-agent/ingress-proxy/requests/request-pipe.js';
 import { LOGGED_HEADERS } from '../../node-agent/ingress-proxy/requests/request-line.js';
 
 const TIMEOUTS = ['timeout connect 5s', 'timeout client 60s', 'timeout server 60s'];

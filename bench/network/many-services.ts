@@ -13,10 +13,10 @@ import type { ServiceRules } from '../../node-agent/network/services/service-rul
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
-import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
 import { endsFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
 import { memoryOf } from '../harness/process-facts.js';
+import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
 import { aService, addressAt, endsOf, key, SERVICES } from './shop-services.js';
 
 export interface ManyServices {

@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { openForWriter, PIPE_FILE } from '../../node-agent/ingress-proxy/haproxy/request-pipe.js';
+import { openForWriter, PIPE_FILE } from '../../node-agent/ingress-proxy/requests/request-pipe.js';
 import { ProxySockets } from '../../node-agent/ingress-proxy/haproxy/proxy-sockets.js';
 import { findServer } from '../../test/harness/debian-binary.js';
 import { anIngress, aService, edgeTable } from '../../test/harness/edge-parts.js';

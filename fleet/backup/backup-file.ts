@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream/promises';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
-import type { AuditFiles } from '../settings/audit-files.js';
+import type { AuditFiles } from '../state/audit-files.js';
 
 /** The secrets that a restored node needs so that existing machines and clients still trust it. */
 export const backedUpSecrets = ['ca', 'caKey', 'redisAdmin', 'redisReplica'] as const;

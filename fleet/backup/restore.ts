@@ -15,18 +15,13 @@ import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
 import { ensureFleetCertificates } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { eraOf } from '../supervisor/peer-reports.js';
-import {
-  type MachineSetupOptions,
-  createInitialToken,
-  buildFleetConfig,
-  recordSettings,
-  assertNoProblems,
-} from '../install/init.js';
-import { emptyDirectory } from '../install/machine-directories.js';
+import { type MachineSetupOptions, createInitialToken, buildFleetConfig, recordSettings } from '../install/init.js';
+import { emptyDirectory } from '../../server/process/machine-directories.js';
 import { planMachine, formatPlan } from '../install/machine-plan.js';
 import { ensureProcessKeys } from '../state/own-keys.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import { Progress } from '../../server/process/progress.js';
+import { assertNoProblems } from '../state/preflight.js';
 import { type Backup, type BackupMetadata, verifyBackup, backedUpSecrets } from './backup-file.js';
 
 const run = promisify(execFile);

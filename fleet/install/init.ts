@@ -13,18 +13,19 @@ import { settingCatalog, type SettingOptions } from '../settings/setting-flags.j
 import { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
 import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
-import { prepareMachine, startMachine } from './machine-lifecycle.js';
 import { checkSettings } from '../settings/check-settings.js';
 import { hashCaKey, ensureFleetCertificates } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
 import { createJoinToken } from '../join/join-tokens.js';
-import { planMachine, formatPlan } from './machine-plan.js';
 import { interfaceOf, ownAddress } from '../state/own-address.js';
 import { ensureProcessKeys } from '../state/own-keys.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
-import { poolProblems } from './shared-addresses.js';
+import { assertNoProblems } from '../state/preflight.js';
+import { prepareMachine, startMachine } from './machine-lifecycle.js';
+import { planMachine, formatPlan } from './machine-plan.js';
+import { poolProblems } from '../settings/pool-problems.js';
 
 export interface MachineSetupOptions {
   readonly fleet: string;
@@ -173,14 +174,6 @@ export function buildFleetConfig(options: InitOptions): Fleet {
     apiAddress: shared(apiAddress),
     certificateYears: options.certificateYears,
   };
-}
-
-/** Reports all problems at once, so that the user need not fix them one run at a time. */
-export function assertNoProblems(problems: readonly string[]): void {
-  if (problems.length > 0)
-    throw new Error(
-      `preflight checks failed, and no changes were made:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
-    );
 }
 
 export async function createInitialToken(

@@ -14,9 +14,9 @@ import type { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { machineUnit } from './machine-unit.js';
-import { updateInstallManifest } from './install-manifest.js';
+import { updateInstallManifest } from '../state/install-manifest.js';
 import { hasSystemd, type MachinePlan, unitFile } from './machine-plan.js';
-import { forgetTold, readTold } from '../supervisor/told.js';
+import { forgetTold, readTold } from '../state/told.js';
 
 const readyDeadlineMs = 120_000;
 const pollIntervalMs = 200;

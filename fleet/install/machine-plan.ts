@@ -10,9 +10,9 @@ import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { enginePrograms, onPath } from '../../server/node/docker-engine.js';
-import { userExists } from '../upgrade/launcher.js';
-import { dataDirectoryProblem, entriesIn, mountOf } from './machine-directories.js';
-import { type InstallManifest, readInstallManifest } from './install-manifest.js';
+import { userExists } from '../supervisor/launcher.js';
+import { dataDirectoryProblem, entriesIn, mountOf } from '../../server/process/machine-directories.js';
+import { type InstallManifest, readInstallManifest } from '../state/install-manifest.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import { sharedAddressProblems } from './shared-addresses.js';
 

@@ -12,9 +12,14 @@ import { agreed, isAnybodyThere } from '../../server/process/question.js';
 import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { userExists } from '../upgrade/launcher.js';
-import { emptyDirectory, entriesIn, isMountPoint } from './machine-directories.js';
-import { type InstallManifest, INSTALL_MANIFEST_FILE, missingMount, readInstallManifest } from './install-manifest.js';
+import { userExists } from '../supervisor/launcher.js';
+import { emptyDirectory, entriesIn, isMountPoint } from '../../server/process/machine-directories.js';
+import {
+  type InstallManifest,
+  INSTALL_MANIFEST_FILE,
+  missingMount,
+  readInstallManifest,
+} from '../state/install-manifest.js';
 
 export interface ResetOptions {
   readonly fleet: string;

@@ -1,18 +1,9 @@
 /** Checks the virtual IP addresses of the store and the API, which move between control-plane nodes by ARP. */
 import { networkInterfaces } from 'node:os';
 import { CONTROL_MACHINES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
-import type { SettingFlags } from '../../schemas/fleet/settings.js';
-import { containsIp, ipRangeText, parseIp, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
-import { balancerPoolOf } from '../../schemas/addresses/balancer-pool.js';
+import { containsIp, ipRangeText, parseIp, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
+import { type SharedAddresses, entriesOf } from '../settings/pool-problems.js';
 import { probeAddress } from './arp-probe.js';
-
-type SharedAddresses = Pick<Fleet, 'storeAddress' | 'apiAddress'>;
-
-/** Pairs of a flag and its address. */
-const entriesOf = ({ storeAddress, apiAddress }: SharedAddresses): (readonly [string, string])[] => [
-  ...(storeAddress ? [['--store-address', storeAddress.address] as const] : []),
-  ...(apiAddress ? [['--api-address', apiAddress.address] as const] : []),
-];
 
 /**
  * Returns one line for each virtual IP that this machine, at `ownAddress`, could not hold. With `areHeld`, the cluster
@@ -49,19 +40,6 @@ export function subnetProblem(address: string, ownCidr: string): string | undefi
     return `is outside this machine's subnet ${subnet ? ipRangeText(subnet) : ownCidr}: the virtual IPs and all control-plane nodes must be in one subnet`;
   const isReserved = ip.value === subnet.base || ip.value === subnet.base + sizeOf(subnet) - 1n;
   return isReserved ? `is the network or broadcast address of ${ipRangeText(subnet)}: choose another` : undefined;
-}
-
-/** Returns one line for each control-plane address that the load balancer pool could assign to a Service. Pure. */
-export function poolProblems(fleet: Fleet, flags: SettingFlags): readonly string[] {
-  const text = flags['--load-balancer-pool']?.at(-1);
-  const pool = text === undefined ? [] : balancerPoolOf(text);
-  if (typeof pool === 'string') return [pool];
-  const machines = fleet.controlMachines.map(({ name, address }) => [`the address of ${name},`, address] as const);
-  return [...entriesOf(fleet), ...machines].flatMap(([what, address]) => {
-    const value = parseIp(address)?.value ?? -1n;
-    const isInPool = pool.some(({ first, last }) => first <= value && value <= last);
-    return isInPool ? `--load-balancer-pool contains ${what} ${address}: choose a pool without it` : [];
-  });
 }
 
 /** Returns why a cluster with that many control-plane nodes is not highly available, or undefined if it is. Pure. */

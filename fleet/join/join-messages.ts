@@ -2,7 +2,7 @@
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
-import type { AuditFiles } from '../settings/audit-files.js';
+import type { AuditFiles } from '../state/audit-files.js';
 
 /** Public information about the cluster, served without authentication. */
 export interface FleetFacts {

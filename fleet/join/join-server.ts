@@ -14,7 +14,7 @@ import {
   tokenSecretName,
 } from '../../schemas/fleet/machine-record.js';
 import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers } from '../../schemas/fleet/machines.js';
-import { FACTS_WAITERS_MAX, FactsFeed } from '../supervisor/facts-feed.js';
+import { FACTS_WAITERS_MAX, FactsFeed } from './facts-feed.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { type FleetRecords, nextJoinTime } from '../state/fleet-records.js';
 import type { FleetFacts, JoinResult, JoinRequest, TokenRecord } from './join-messages.js';

@@ -7,8 +7,8 @@ import { tokenSecretName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { FleetRecords } from '../state/fleet-records.js';
+import { hostIn } from '../state/url-host.js';
 import type { TokenRecord } from './join-messages.js';
-import { hostIn } from '../supervisor/server-files.js';
 import { hashOf } from './token-rules.js';
 
 export interface TokenOptions {

@@ -7,9 +7,10 @@ import type { ApiObject } from '../../client/session.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
-import { assertCanDrain, handOver, waitForReplication, setLeaving } from '../store/handover.js';
-import { readControlPlane, getMachine, type MachinesOptions, withCluster } from '../../cli/commands/fleet/machines.js';
+import { getMachine, type MachinesOptions, withCluster } from '../state/cluster-access.js';
+import { assertCanDrain, handOver, waitForReplication, setLeaving } from './handover.js';
 import { type ControlPlaneMembers, isFixedPrimary } from './quorum-rules.js';
+import { readControlPlane } from './control-plane-members.js';
 
 const pollIntervalMs = 500;
 const reportIntervalMs = 10_000;

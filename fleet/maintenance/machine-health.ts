@@ -3,7 +3,7 @@ import { type Fleet, ownControl, servesApi } from '../../schemas/fleet/machines.
 import { commandLine } from '../../server/process/command-line.js';
 import { hasSystemd } from '../install/machine-plan.js';
 import { describeLostAddress } from '../state/own-address.js';
-import { readTold } from '../supervisor/told.js';
+import { readTold } from '../state/told.js';
 
 export function describeStopped({ machine, cluster }: Fleet): string {
   const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');

@@ -14,7 +14,7 @@ import { commandLine, shownPath } from '../../server/process/command-line.js';
 import { programOnPath } from '../../server/node/docker-engine.js';
 import { down } from '../../server/lifecycle/down.js';
 import { createFleet, buildFleetConfig, type InitOptions } from '../install/init.js';
-import { emptyDirectory } from '../install/machine-directories.js';
+import { emptyDirectory } from '../../server/process/machine-directories.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import type { Progress } from '../../server/process/progress.js';
 import { askedServiceRanges, keptServiceRange } from '../../server/control-plane/service-ranges.js';

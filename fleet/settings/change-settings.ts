@@ -2,21 +2,21 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type FleetSettings, isNewer, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { isNodeSetting, settingCatalog, type SettingOptions } from './setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
-import { checkSettings } from './check-settings.js';
+import { type MachinesOptions } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { assertNoProblems } from '../install/init.js';
+import { poolProblems } from './pool-problems.js';
+import { assertNoProblems } from '../state/preflight.js';
+import { checkSettings } from './check-settings.js';
 import { changeMachineSettings } from './machine-settings.js';
-import type { MachinesOptions } from '../../cli/commands/fleet/machines.js';
 import { changedFlags, mergeSettings, pickSettings } from './process-settings.js';
 import { changeProblems, ENCRYPTION_FLAG } from './setting-changes.js';
 import { embedFiles } from './setting-files.js';
 import { fetchStatus, pushSettings } from './settings-client.js';
 import { SETTINGS_POLL_MS } from './settings-follower.js';
 import { rollOut } from './settings-rollout.js';
-import { poolProblems } from '../install/shared-addresses.js';
-import { type NodeState, nodeStates, resolveSettingName } from '../../cli/commands/fleet/show-settings.js';
+import { type NodeState, nodeStates } from './node-states.js';
+import { resolveSettingName, isNodeSetting, settingCatalog, type SettingOptions } from './setting-flags.js';
 
 export interface ChangeOptions extends MachinesOptions, SettingOptions {
   readonly machine?: string;

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings, SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { isNodeSetting } from './setting-flags.js';
-import { isAuditFlag } from './audit-files.js';
+import { isAuditFlag } from '../state/audit-files.js';
 import type { JoinRequest } from '../join/join-messages.js';
 import { pickSettings } from './process-settings.js';
 

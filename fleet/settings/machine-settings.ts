@@ -1,15 +1,15 @@
 /** `troupe settings set --machine NAME`: changes one machine's node settings, which are stored in its record. */
 import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
-import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../cli/flags/node-registration-flags.js';
-import { isNodeSetting, settingCatalog } from './setting-flags.js';
+import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../server/flags/node-registration-flags.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
+import { withCluster, getMachine } from '../state/cluster-access.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { assertNoProblems } from '../state/preflight.js';
+import { isNodeSetting, settingCatalog } from './setting-flags.js';
 import type { ChangeOptions } from './change-settings.js';
 import { checkSettings } from './check-settings.js';
-import { FleetDirectory } from '../state/fleet-directory.js';
-import { assertNoProblems } from '../install/init.js';
-import { getMachine, withCluster } from '../../cli/commands/fleet/machines.js';
 import { changedFlags, pickSettings, withoutFiles } from './process-settings.js';
 import { changeProblems } from './setting-changes.js';
 import { SETTINGS_POLL_MS } from './settings-follower.js';

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { type ProcessRole, settingCatalog } from './setting-flags.js';
-import { auditFiles } from './audit-files.js';
+import { auditFiles } from '../state/audit-files.js';
 
 /** In a stored file, this is replaced with the directory of the process that reads it. */
 export const DIRECTORY_PLACEHOLDER = '/@troupe-settings@';

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
-import { webhookConnection } from '../../server/auth/webhook-connection.js';
+import { webhookConnection } from '../../server/webhooks/webhook-connection.js';
 import { settingCatalog } from './setting-flags.js';
 import { DIRECTORY_PLACEHOLDER, storedFileName } from './process-settings.js';
 

@@ -4,7 +4,8 @@
  */
 import { Command, Option } from 'commander';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
-import { addRoles, addUp } from '../../cli/commands/process-commands.js';
+import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
+import { commandLine } from '../../server/process/command-line.js';
 
 export const processRoles = ['host', 'gateway', 'node'] as const;
 export type ProcessRole = (typeof processRoles)[number];
@@ -68,10 +69,12 @@ export const flagAliases: Readonly<Record<string, string>> = {
 /** Builds fresh definitions of `up`, `host`, `gateway` and `node` under one parent command. */
 export function processCommands(): Readonly<Record<ProcessRole | 'up', Command>> {
   const program = new Command('troupe');
-  addUp(program);
-  addRoles(program);
-  const find = (name: string) => program.commands.find((command) => command.name() === name)!;
-  return { up: find('up'), host: find('host'), gateway: find('gateway'), node: find('node') };
+  return {
+    up: defineUp(program),
+    host: defineHost(program),
+    gateway: defineGateway(program),
+    node: defineNode(program),
+  };
 }
 
 let catalog: ReadonlyMap<string, Setting> | undefined;
@@ -127,4 +130,13 @@ export function withSettings(command: Command, isListed: (setting: Setting) => b
     });
   }
   return command;
+}
+
+/** Resolves a name such as `dns`, `--dns` or an alias to its flag. Throws one line if it is not a setting. */
+export function resolveSettingName(name: string): string {
+  const typed = `--${name.replace(/^--/, '')}`;
+  const flag = flagAliases[typed] ?? typed;
+  if (settingCatalog().has(flag)) return flag;
+  const reason = excludedFlags[flag] ?? `\`${commandLine('settings', ['set', '--help'])}\` lists them`;
+  throw new Error(`${typed} is not a setting: ${reason}`);
 }

@@ -4,7 +4,7 @@ import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import { hostIn } from '../supervisor/server-files.js';
+import { hostIn } from '../state/url-host.js';
 
 const timeoutMs = 5_000;
 

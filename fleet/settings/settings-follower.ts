@@ -7,7 +7,7 @@ import { processRoles, settingCatalog } from './setting-flags.js';
 import type { Life } from '../../server/process/process-ports.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
-import { readTold } from '../supervisor/told.js';
+import { readTold } from '../state/told.js';
 
 export const SETTINGS_POLL_MS = 15_000;
 const firstAnswerMs = 1_000;

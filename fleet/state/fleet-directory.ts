@@ -7,7 +7,7 @@ import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, fleetIn, ownControl, secretsBeside } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { type AuditFiles, auditFiles, parseAuditFiles, splitAuditFiles } from '../settings/audit-files.js';
+import { type AuditFiles, auditFiles, parseAuditFiles, splitAuditFiles } from './audit-files.js';
 
 export class FleetDirectory {
   readonly directory: string;

@@ -10,7 +10,7 @@ import { assertClusterName, storeSettings } from '../../server/cluster/settings.
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { hostIn } from '../supervisor/server-files.js';
+import { hostIn } from '../state/url-host.js';
 
 export interface StoreOptions {
   readonly fleet: string;

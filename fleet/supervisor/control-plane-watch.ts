@@ -2,10 +2,10 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { fetchFleetFacts } from '../join/join-client.js';
-import { FACTS_WAIT_MS, tagOf } from './facts-feed.js';
+import { FACTS_WAIT_MS, tagOf } from '../join/facts-feed.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { isOutdated, applyCaCertificate, applyFleetFacts } from './peer-reports.js';
-import { hostIn } from './server-files.js';
+import { hostIn } from '../state/url-host.js';
 
 /** The delay after a failure, and between requests to a server that does not support long polling. */
 const POLL_MS = 10_000;

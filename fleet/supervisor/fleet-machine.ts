@@ -30,7 +30,7 @@ import { FleetRecords, type Versioned } from '../state/fleet-records.js';
 import { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { buildProcessSpecs } from './process-specs.js';
-import { hostIn } from './server-files.js';
+import { hostIn } from '../state/url-host.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
 import type { Supervisor } from './supervisor.js';
 

@@ -4,7 +4,7 @@ import { type ControlMachine, type Fleet, isSameMachine, ownControl } from '../.
 import { fetchFleetFacts } from '../join/join-client.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetFacts } from '../join/join-messages.js';
-import { hostIn } from './server-files.js';
+import { hostIn } from '../state/url-host.js';
 
 /** Stores on a worker what an authenticated control-plane node has reported. Returns whether anything changed. */
 export function applyFleetFacts(folder: FleetDirectory, facts: FleetFacts, nowMs = Date.now()): boolean {

@@ -1,18 +1,19 @@
 /** Defines the processes that run on a fleet machine, in start order. */
 import { totalmem } from 'node:os';
 import path from 'node:path';
+import { readFileSync } from 'node:fs';
 import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../schemas/fleet/machines.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
-import { CONTROL_PLANE_LABEL } from '../../cli/flags/node-registration-flags.js';
+import { CONTROL_PLANE_LABEL } from '../../server/flags/node-registration-flags.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
 import { programOnPath } from '../../server/node/docker-engine.js';
-import { readFileSync } from 'node:fs';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { keyFilesOf } from '../state/own-keys.js';
 import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
-import { hostIn, natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
+import { hostIn } from '../state/url-host.js';
+import { natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { ProcessSpec } from './supervisor.js';
 
 /** The users that `init` and `join` create on control-plane nodes, so that no process can read another's secrets. */

@@ -9,11 +9,11 @@ import { keepOutputRotated } from '../../server/process/log-rotation.js';
 import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetMachine } from './fleet-machine.js';
-import { execSelectedVersion, InstalledVersions } from '../upgrade/installed-versions.js';
-import { ProcessLauncher } from '../upgrade/launcher.js';
-import { missingMount, readInstallManifest } from '../install/install-manifest.js';
+import { execSelectedVersion, InstalledVersions } from './installed-versions.js';
+import { ProcessLauncher } from './launcher.js';
+import { missingMount, readInstallManifest } from '../state/install-manifest.js';
 import { Supervisor } from './supervisor.js';
-import { ToldFile } from './told.js';
+import { ToldFile } from '../state/told.js';
 
 export interface RunOptions {
   readonly fleet: string;

@@ -5,6 +5,7 @@ import { redisSettings } from '../failover/server-settings.js';
 import { type Member, memberId } from '../permissions/members.js';
 import { natsAccount } from '../permissions/nats-account.js';
 import { hashedUserLine, serverUserLines } from '../permissions/redis-users.js';
+import { hostIn } from '../state/url-host.js';
 
 /** Each server has its own copy of the machine's certificates in its directory. */
 export const tlsFiles = { ca: 'ca.crt', certificate: 'machine.crt', key: 'machine.key' } as const;
@@ -115,5 +116,3 @@ function replicationSettings(fleet: Fleet): Readonly<Record<string, string>> {
   if (hasKeepers(fleet)) return {};
   return { replicaof: first === undefined || first.name === machine ? 'no one' : `${first.address} ${ports.redis}` };
 }
-
-export const hostIn = (address: string): string => (address.includes(':') ? `[${address}]` : address);

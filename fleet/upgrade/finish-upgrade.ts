@@ -4,24 +4,7 @@
  */
 import type { StoreUser } from '../../runtime/snapshots/redis/connection-names.js';
 import { release } from '../../schemas/release.js';
-import { commandLine } from '../../server/process/command-line.js';
-import { columnsOf } from '../../cli/output/table.js';
 import { type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
-
-export async function upgradeStatus(options: StoreOptions): Promise<void> {
-  const access = storeAccess(options);
-  const [format, users] = await withFormat(
-    access,
-    async (store) => [await store.inUse(), await store.users()] as const,
-  );
-  const rows = users.map(({ role, name, version = '<unsaid>', format }) => [role, name, version, String(format)]);
-  const next =
-    format < release.format
-      ? ` You can roll back until \`${commandLine('upgrade', ['finish'])}\` switches to format ${release.format}.`
-      : '';
-  const table = columnsOf([['PROCESS', 'NAME', 'VERSION', 'KNOWS FORMAT'], ...rows]);
-  process.stdout.write(`${table.join('\n')}\n\nCluster ${access.cluster} uses storage format ${format}.${next}\n`);
-}
 
 /** Idempotent. Throws and changes nothing while any process does not support the new format. */
 export async function finishUpgrade(options: StoreOptions): Promise<void> {

@@ -8,13 +8,13 @@ import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
 import { waitUntilReady, restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { handOver, waitForReplication, setLeaving } from '../store/handover.js';
+import { handOver, waitForReplication, setLeaving } from '../maintenance/handover.js';
 import { unsupportedFlags } from '../settings/join-settings.js';
-import { InstalledVersions } from './installed-versions.js';
-import { withCluster } from '../../cli/commands/fleet/machines.js';
+import { InstalledVersions } from '../supervisor/installed-versions.js';
 import { settingsInEffect } from '../supervisor/process-specs.js';
 import { isRemembered } from '../settings/setting-changes.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
+import { withCluster } from '../state/cluster-access.js';
 
 export interface UpgradeOptions {
   readonly fleet: string;

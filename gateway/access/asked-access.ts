@@ -2,9 +2,9 @@
 import { Query } from '../query.js';
 import { parseResourcePath, type ResourcePath } from '../resource-path.js';
 import { selectedName } from '../selection.js';
-import { verbName } from '../verbs/verb-of.js';
 import type { AccessAttributes } from './authorizer.js';
 import type { User } from './user.js';
+import { verbName } from './verb-name.js';
 
 /** Fallback verbs, by method, for requests that no resource supports. */
 const OTHER_VERBS: Readonly<Record<string, string>> = { POST: 'create', PUT: 'update', PATCH: 'patch' };

@@ -1,6 +1,6 @@
 /** Builds the Forbidden error for a denied request. */
 import { ForbiddenError } from '../../schemas/errors.js';
-import { quoted } from '../../schemas/meta/field-errors.js';
+import { quoted } from '../../schemas/go/quote.js';
 import type { AccessAttributes, AccessDecision } from './authorizer.js';
 
 export function refusal({ reason }: AccessDecision, attributes: AccessAttributes): ForbiddenError {

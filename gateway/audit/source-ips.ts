@@ -2,7 +2,7 @@
  * Lists a request's source IPs: first those from proxy headers, which any client can forge, and last the connection's
  * remote address.
  */
-import { ipText, parseIp } from '../../schemas/meta/ip-address.js';
+import { ipText, parseIp } from '../../schemas/go/ip-address.js';
 import { type ApiRequest, headerOf } from '../api-request.js';
 
 /** Bounds the list, because the client controls the header's length. */

@@ -8,10 +8,10 @@ import { promisify } from 'node:util';
 import { gunzip, gunzipSync, gzip, gzipSync } from 'node:zlib';
 import type { GroupVersion, KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import { customPaths } from '../../schemas/openapi/custom-paths.js';
+import { customPaths } from '../../schemas/custom/custom-paths.js';
 import { customSchemas } from '../../schemas/openapi/custom-schemas.js';
 import { type OpenApiDocument, openApiDocument } from '../../schemas/openapi/documents.js';
-import { documentProtobuf } from '../../tools/openapi/document-protobuf.js';
+import { documentProtobuf } from '../../schemas/openapi/document-protobuf.js';
 import type { Dialect, Json } from '../../schemas/openapi/paths/document-schemas.js';
 import { type DocumentPart, withMentioned } from './document-part.js';
 

@@ -2,7 +2,7 @@
  * The discovery data of the Gateway API 1.6, standard channel. The schemas are loaded only when a type is requested.
  */
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
-import { GATEWAY_GROUP } from '../../networking/gateway-api/gateway-objects.js';
+import { GATEWAY_GROUP } from '../../schemas/messages/gateway-objects.js';
 
 interface Named {
   readonly kind: string;

@@ -10,8 +10,8 @@ import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { customKinds } from '../../schemas/custom/custom-kinds.js';
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
-import { customResourceDefinition } from '../../schemas/kinds/extensions/custom-resource-definition.js';
-import { gatewayClassFeed } from '../../networking/gateway-api/gateway-feeds.js';
+import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
+import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { gatewayApiNames } from './gateway-api-names.js';
 

@@ -7,8 +7,8 @@ import { isBundledDefinition, isGatewayApiDefinitionName } from '../../schemas/a
 import { managedOfText } from '../../schemas/apply/managed-fields.js';
 import { managersOfNew } from '../../schemas/apply/managers.js';
 import { AlreadyExistsError, NotFoundError } from '../../schemas/errors.js';
-import { customResourceDefinition } from '../../schemas/kinds/extensions/custom-resource-definition.js';
-import { gatewayClassFeed } from '../../networking/gateway-api/gateway-feeds.js';
+import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
+import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { Create, Written } from '../../schemas/messages/resource.js';
 import { managedFieldsIn } from '../../schemas/meta/canonical.js';
 import { cloneJson } from '../../schemas/meta/clone.js';

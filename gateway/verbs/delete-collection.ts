@@ -8,7 +8,7 @@ import { negotiate } from '../negotiation.js';
 import { cacheOf, type ResourceCall } from '../resource-call.js';
 import { deleteOptionsOf, messageOf } from './delete-options.js';
 import { LIST_SHAPES, listBody, listMetadata, pageOf } from './list.js';
-import { listOptionsOf } from './list-options.js';
+import { listOptionsOf } from '../lists/list-options.js';
 
 /** Deletes in flight: enough for group commit, few enough to leave room for others. */
 const IN_FLIGHT_MAX = 64;

@@ -1,6 +1,6 @@
 /** DELETE of one object. */
 import type { Status } from '../../schemas/errors.js';
-import { ANSWERS_DELETED_OBJECT } from '../../schemas/kinds/delete-answers.js';
+import { ANSWERS_DELETED_OBJECT } from '../../schemas/meta/delete-answers.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
 import { encoded } from '../encode.js';

@@ -6,8 +6,8 @@ import { encoded } from '../encode.js';
 import { type Negotiated, negotiate, type Shape } from '../negotiation.js';
 import { aboutCall, cacheOf, keyOfCall, type ResourceCall } from '../resource-call.js';
 import { columnDefinitions, partialEntry, tableHead, tableRow, type TableView } from '../table.js';
-import { includeObjectOf } from './list-options.js';
-import { waitForVersion } from './resource-version.js';
+import { includeObjectOf } from '../lists/list-options.js';
+import { waitForVersion } from '../lists/resource-version.js';
 
 export const OBJECT_SHAPES: readonly Shape[] = ['object', 'table', 'partial'];
 

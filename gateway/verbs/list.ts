@@ -11,8 +11,8 @@ import { cacheOf, type ResourceCall } from '../resource-call.js';
 import { ChunkWriter } from '../respond.js';
 import { columnDefinitions, partialEntry, tableHead, tableRow } from '../table.js';
 import { ContinueExpiredError, decodeContinue, encodeContinue } from './continue-token.js';
-import { includeObjectOf, type ListOptions, listOptionsOf } from './list-options.js';
-import { TOO_OLD, unreadable, waitForKnown, waitForVersion } from './resource-version.js';
+import { includeObjectOf, type ListOptions, listOptionsOf } from '../lists/list-options.js';
+import { TOO_OLD, unreadable, waitForKnown, waitForVersion } from '../lists/resource-version.js';
 
 export const LIST_SHAPES: readonly Shape[] = ['object', 'table', 'partialList'];
 

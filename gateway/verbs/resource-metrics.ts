@@ -11,7 +11,7 @@ import { negotiate } from '../negotiation.js';
 import { aboutCall, type ResourceCall } from '../resource-call.js';
 import { OBJECT_SHAPES, shaped } from './get.js';
 import { LIST_SHAPES, listBody } from './list.js';
-import { listOptionsOf } from './list-options.js';
+import { listOptionsOf } from '../lists/list-options.js';
 import { unstoredEntry } from './unstored-entry.js';
 
 /** How to collect the metrics of one resource type. */

@@ -8,6 +8,8 @@ import type { ResourcePath } from '../resource-path.js';
 import type { Query } from '../query.js';
 import type { UpgradeVerb, Verb } from '../resource-call.js';
 import { watch } from '../watch/watch.js';
+import type { WriteTarget } from '../../schemas/messages/resource.js';
+import { type VerbName, verbName } from '../access/verb-name.js';
 import { changesAccess, inEffect } from './access-change.js';
 import { bind, bindNamed } from './binding.js';
 import { getComponentStatus, listComponentStatuses } from './component-status.js';
@@ -26,9 +28,6 @@ import { reviewVerb } from './reviews.js';
 import { getScale, patchScale, updateScale } from './scale.js';
 import { requestToken } from './token-request.js';
 import { update, updateAs } from './update.js';
-import type { WriteTarget } from '../../schemas/messages/resource.js';
-
-export type VerbName = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection';
 
 export interface Action {
   readonly name: VerbName;
@@ -103,30 +102,6 @@ const TAKEOVER: Partial<Record<VerbName, Action>> = {
   update: { name: 'update', run: asTakeover(update) },
   patch: { name: 'patch', run: asTakeover(patch) },
 };
-
-/** Returns undefined if the method and path match no verb. */
-export function verbName(method: string, path: ResourcePath, query: Query): VerbName | undefined {
-  const isNamed = path.name !== undefined;
-  switch (method) {
-    case 'HEAD':
-    case 'OPTIONS':
-      return path.subresource === 'proxy' ? 'get' : undefined;
-    case 'GET':
-      if (path.watch) return 'watch';
-      if (isNamed) return 'get';
-      return query.boolean('watch') ? 'watch' : 'list';
-    case 'POST':
-      return isNamed && path.subresource === undefined ? undefined : 'create';
-    case 'PUT':
-      return isNamed ? 'update' : undefined;
-    case 'PATCH':
-      return isNamed ? 'patch' : undefined;
-    case 'DELETE':
-      return isNamed ? 'delete' : 'deletecollection';
-    default:
-      return undefined;
-  }
-}
 
 function subresourceAction(definition: KindDefinition, name: VerbName, path: ResourcePath): Action {
   const subresource = servedSubresources(definition).find((candidate) => candidate.name === path.subresource);

@@ -1,7 +1,7 @@
 /** Resolves the client certificate that a Gateway presents to backends (GEP-3155). */
 import type { PlannedPool } from '../proxy/edge-plan.js';
 import type { EdgeCertificate, EdgeTarget } from '../proxy/edge-table.js';
-import { GATEWAY_GROUP, type GatewayItem } from './gateway-objects.js';
+import { GATEWAY_GROUP, type GatewayItem } from '../../schemas/messages/gateway-objects.js';
 import { type GatewaySources, isGranted, namespaceOf } from './gateway-sources.js';
 import type { RankedRule } from './precedence.js';
 

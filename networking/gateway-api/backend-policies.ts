@@ -2,7 +2,12 @@
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { EdgeTrust } from '../proxy/edge-pool.js';
 import { isHostName } from '../proxy/edge-texts.js';
-import { type ConditionCause, GATEWAY_GROUP, type GatewayCondition, type PolicyItem } from './gateway-objects.js';
+import {
+  type ConditionCause,
+  GATEWAY_GROUP,
+  type GatewayCondition,
+  type PolicyItem,
+} from '../../schemas/messages/gateway-objects.js';
 import { byAge, type GatewaySources, namespaceOf } from './gateway-sources.js';
 import { conditionUnless, describeIgnored } from './route-conditions.js';
 import { type TrustedAuthorities, trustedAuthorities } from './trusted-authorities.js';

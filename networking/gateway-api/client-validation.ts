@@ -6,7 +6,7 @@ import {
   GATEWAY_GROUP,
   type GatewayItem,
   type GatewayListener,
-} from './gateway-objects.js';
+} from '../../schemas/messages/gateway-objects.js';
 import { type GatewaySources, namespaceOf } from './gateway-sources.js';
 import { trustedAuthorities } from './trusted-authorities.js';
 

@@ -7,8 +7,8 @@
  * The assignment is deterministic, because nodes and the controller compute it independently.
  */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { GatewayItem, GatewayListener } from './gateway-objects.js';
-import { takersOf } from './hostnames.js';
+import type { GatewayItem, GatewayListener } from '../../schemas/messages/gateway-objects.js';
+import { takersOf } from '../proxy/hostnames.js';
 
 export interface GatewayPlace {
   /** Absent: the nodes' own addresses. */

@@ -18,10 +18,10 @@ import {
   type GatewayCondition,
   type ParentReference,
   type RouteItem,
-} from './gateway-objects.js';
+} from '../../schemas/messages/gateway-objects.js';
 import { wireOf } from './gateway-places.js';
 import { byAge, type GatewaySources, isAllowed, namespaceOf } from './gateway-sources.js';
-import { common, takersOf } from './hostnames.js';
+import { common, takersOf } from '../proxy/hostnames.js';
 import { type OwnSet, ownGateways, ownSets } from './listener-sets.js';
 import { isServed, type SeenListener, seenListeners } from './listeners.js';
 import { type RankedRule, sortByPrecedence, unshadowed } from './precedence.js';

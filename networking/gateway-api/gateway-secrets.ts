@@ -1,6 +1,11 @@
 /** Lists the certificate Secrets and CA ConfigMaps that Gateways and policies refer to, as `namespace/name`. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { GatewayItem, ListenerSetItem, ObjectReference, PolicyItem } from './gateway-objects.js';
+import type {
+  GatewayItem,
+  ListenerSetItem,
+  ObjectReference,
+  PolicyItem,
+} from '../../schemas/messages/gateway-objects.js';
 import { namespaceOf } from './gateway-sources.js';
 
 const keysOf = (of: ObjectKey, references: readonly (ObjectReference | undefined)[] = []): ObjectKey[] =>

@@ -6,7 +6,7 @@
 import { hash } from 'node:crypto';
 import { controllerRef, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';
 import { GATEWAY_BALANCER, isInPool, type PoolSpan } from '../../schemas/addresses/balancer-pool.js';
-import { GATEWAY_GROUP, type GatewayItem } from './gateway-objects.js';
+import { GATEWAY_GROUP, type GatewayItem } from '../../schemas/messages/gateway-objects.js';
 import { type GatewayPlace, hasSpares, valuesOf } from './gateway-places.js';
 import { namespaceOf } from './gateway-sources.js';
 

@@ -11,7 +11,7 @@ import type {
   ObjectReference,
   PolicyItem,
   RouteItem,
-} from './gateway-objects.js';
+} from '../../schemas/messages/gateway-objects.js';
 
 type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
 

@@ -1,6 +1,6 @@
 /** Computes the statuses of Gateway API objects. */
 import { EDGE_CONTROLLER } from '../../schemas/kinds/networking/default-ingress-class.js';
-import { type GatewayCondition, GATEWAY_GROUP, type ParentReference } from './gateway-objects.js';
+import { type GatewayCondition, GATEWAY_GROUP, type ParentReference } from '../../schemas/messages/gateway-objects.js';
 import type { PolicyStatus } from './backend-policies.js';
 import type { GatewayPlan, OwnGateway, ParentStatus } from './gateway-plan.js';
 import type { OwnSet } from './listener-sets.js';

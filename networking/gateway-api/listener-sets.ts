@@ -1,6 +1,6 @@
 /** ListenerSets: listeners that are attached to a Gateway from separate objects. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import { GATEWAY_GROUP, type GatewayItem, type ListenerSetItem } from './gateway-objects.js';
+import { GATEWAY_GROUP, type GatewayItem, type ListenerSetItem } from '../../schemas/messages/gateway-objects.js';
 import { byAge, type GatewaySources, isAllowed, namespaceOf } from './gateway-sources.js';
 
 export interface OwnSet {

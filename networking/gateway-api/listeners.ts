@@ -10,11 +10,11 @@ import {
   type GatewayItem,
   type GatewayListener,
   type RouteKind,
-} from './gateway-objects.js';
+} from '../../schemas/messages/gateway-objects.js';
 import { type GatewayPlace, GatewayPlaces, wireOf } from './gateway-places.js';
 import { gatewayServiceKey } from './gateway-service.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
-import { common } from './hostnames.js';
+import { common } from '../proxy/hostnames.js';
 import { type OwnSet, ownGateways } from './listener-sets.js';
 import { describeIgnored } from './route-conditions.js';
 

@@ -10,7 +10,7 @@ import {
   GATEWAY_GROUP,
   type RouteKind,
   type RouteRule,
-} from './gateway-objects.js';
+} from '../../schemas/messages/gateway-objects.js';
 import { type GatewaySources, isGranted, namespaceOf } from './gateway-sources.js';
 
 export interface RouteContext {

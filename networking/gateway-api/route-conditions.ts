@@ -1,5 +1,5 @@
 /** Computes a route's conditions for one of its parents. */
-import type { ConditionCause, GatewayCondition } from './gateway-objects.js';
+import type { ConditionCause, GatewayCondition } from '../../schemas/messages/gateway-objects.js';
 import type { CompiledRoute } from './route-rules.js';
 
 /** Keeps a message far below the 32 KiB that the API accepts. */

@@ -2,7 +2,7 @@
 import type { EdgeCors, EdgeFilters, EdgeHeaderChanges, EdgePathRewrite } from '../proxy/edge-filters.js';
 import type { EdgeRedirect } from '../proxy/edge-table.js';
 import { isFieldName, isHostName, isLine } from '../proxy/edge-texts.js';
-import type { CorsFilter, HeaderModifier, PathModifier, RouteFilter } from './gateway-objects.js';
+import type { CorsFilter, HeaderModifier, PathModifier, RouteFilter } from '../../schemas/messages/gateway-objects.js';
 import { firstByName } from './route-matches.js';
 
 export interface CompiledFilters {

@@ -3,7 +3,7 @@ import { whyNoPattern } from '../../schemas/cel/regex/pattern.js';
 import type { EdgeValueMatch } from '../proxy/edge-filters.js';
 import type { EdgePath, EdgeRule } from '../proxy/edge-table.js';
 import { isFieldName, isLine, isToken } from '../proxy/edge-texts.js';
-import type { RouteMatch, ValueMatch } from './gateway-objects.js';
+import type { RouteMatch, ValueMatch } from '../../schemas/messages/gateway-objects.js';
 import type { Rank } from './precedence.js';
 
 type MethodMatch = Exclude<RouteMatch['method'], string | undefined>;

@@ -1,7 +1,13 @@
 /** Compiles the rules of a route to proxy rules, and collects what its status must report. */
 import type { PlannedPool } from '../proxy/edge-plan.js';
 import type { EdgeAnswer, EdgeRule, EdgeTarget } from '../proxy/edge-table.js';
-import type { BackendReference, ConditionCause, RouteFilter, RouteItem, RouteRule } from './gateway-objects.js';
+import type {
+  BackendReference,
+  ConditionCause,
+  RouteFilter,
+  RouteItem,
+  RouteRule,
+} from '../../schemas/messages/gateway-objects.js';
 import type { RankedRule } from './precedence.js';
 import { type RouteContext, resolveBackend } from './route-backends.js';
 import { compileFilters, validateFilters } from './route-filters.js';

@@ -1,5 +1,5 @@
 /** Resolves the CA certificates that a Gateway or BackendTLSPolicy refers to in ConfigMaps. */
-import type { ObjectReference } from './gateway-objects.js';
+import type { ObjectReference } from '../../schemas/messages/gateway-objects.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
 
 export interface TrustedAuthorities {

@@ -1,5 +1,5 @@
 /** Resolves the access rules of one path against Secrets and Services. If that fails, the path rejects all requests. */
-import { parseIp } from '../../schemas/meta/ip-address.js';
+import { parseIp } from '../../schemas/go/ip-address.js';
 import type { EdgeAuthServer, EdgeFilters, EdgeForwardAuth, EdgeUsers } from '../proxy/edge-filters.js';
 import { substitute } from '../proxy/edge-template.js';
 import { isHostName } from '../proxy/edge-texts.js';

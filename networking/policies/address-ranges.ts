@@ -1,5 +1,5 @@
 /** Converts ipBlocks to disjoint address ranges. Exceptions are cut out, because a node's rules cannot express them. */
-import { type IpFamily, ipText, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+import { type IpFamily, ipText, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 
 export interface IpBlock {
   readonly cidr: string;

@@ -4,7 +4,7 @@
  */
 import type { EdgePlan } from './edge-plan.js';
 import type { EdgeListener, EdgeName, EdgeServerName, EdgeTable, EdgeTls } from './edge-table.js';
-import { takersOf } from '../gateway-api/hostnames.js';
+import { takersOf } from './hostnames.js';
 
 export function mergedPlan(gateways: EdgePlan, ingresses: EdgePlan): EdgePlan {
   const others = new Map(ingresses.listeners.map((one) => [one.port, one]));

@@ -4,7 +4,7 @@
  * multi-node cluster the control plane provides it.
  */
 import { hash } from 'node:crypto';
-import { type IpRange, ipRangeText, ipText, parseIp, parseIpRange } from '../../schemas/meta/ip-address.js';
+import { type IpRange, ipRangeText, ipText, parseIp, parseIpRange } from '../../schemas/go/ip-address.js';
 
 /** The length of the prefix before the embedded IPv4 address. */
 export const PAIRED_BITS = 96;

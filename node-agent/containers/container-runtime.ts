@@ -6,7 +6,7 @@
 import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
 import type { LogOptions } from '../../schemas/messages/node-link.js';
-import type { PodCgroup } from './cgroup-shares.js';
+import type { PodCgroup } from '../cgroups/cgroup-shares.js';
 
 export interface RuntimeInfo {
   /** e.g. `docker`. */

@@ -8,7 +8,7 @@ import type { DockerAddress } from './docker-address.js';
 import { Engine } from './docker/engine.js';
 import type { DockerInfo } from './docker/host-info.js';
 import { labels } from './docker/identity.js';
-import { isLeftToUs } from './docker/pod-cgroup.js';
+import { isLeftToUs } from '../cgroups/pod-cgroup.js';
 import { removeForcibly } from './docker/remove.js';
 
 export interface Removed {

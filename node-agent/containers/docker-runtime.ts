@@ -25,7 +25,7 @@ import {
   RuntimeError,
 } from './container-runtime.js';
 import type { CredentialProviders } from './credential-providers.js';
-import type { PodCgroup } from './cgroup-shares.js';
+import type { PodCgroup } from '../cgroups/cgroup-shares.js';
 import type { DockerAddress } from './docker-address.js';
 import type { StartAsRoot } from './docker-root-process.js';
 import { DockerContainers } from './docker/containers.js';
@@ -44,7 +44,7 @@ import type { EngineStats } from './docker/stats.js';
 import { Stopper } from './docker/stopper.js';
 import type { HostPorts } from './host-ports.js';
 import type { PodInterfaces } from './pod-interfaces.js';
-import { performRootTask, type RootWork } from '../root-work/root-tasks.js';
+import type { RootWork } from '../root-work/root-tasks.js';
 
 export interface DockerRuntimeOptions {
   readonly docker: Docker | DockerAddress;
@@ -52,8 +52,10 @@ export interface DockerRuntimeOptions {
   readonly clusterId: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Performs tasks that need root. Defaults to this process, which must then be root. */
-  readonly asRoot?: RootWork;
+  /** Runs the tasks that require root. */
+  readonly asRoot: RootWork;
+  /** The agent is not root, so `asRoot` sends its tasks to a helper process. */
+  readonly isRootless?: boolean;
   /** Starts processes as root. Defaults to child processes of this one. */
   readonly startAsRoot?: StartAsRoot;
   /**
@@ -106,7 +108,7 @@ export class DockerRuntime implements ContainerRuntime {
   private listed = { sandboxes: byId<Sandbox>([]), containers: byId<ContainerState>([]) };
 
   constructor(private readonly options: DockerRuntimeOptions) {
-    const { clock, nodeName, clusterId, asRoot = performRootTask } = options;
+    const { clock, nodeName, clusterId, asRoot } = options;
     this.engine = new Engine(options.docker, clock);
     this.owner = { nodeName, clusterId };
     this.sandboxes = new DockerSandboxes(
@@ -229,9 +231,9 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   async shareOut(pods: readonly PodCgroup[]): Promise<void> {
-    const { asRoot = performRootTask } = this.options;
+    const { asRoot } = this.options;
     const text = JSON.stringify(pods);
-    if (this.options.asRoot && text === this.shared) return; // Avoids starting a root helper process for nothing.
+    if (this.options.isRootless && text === this.shared) return; // Avoids starting a root helper process for nothing.
     await asRoot({ kind: 'shares', pods });
     this.shared = text;
   }

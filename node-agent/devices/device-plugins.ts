@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
-import { Turns } from '../csi/turns.js';
-import type { PluginKind } from '../csi/plugin-registry.js';
+import { Turns } from '../turns.js';
+import type { PluginKind } from '../volumes/csi/plugin-registry.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import { GrpcServer } from '../../runtime/grpc/grpc-server.js';
 import { choiceOf, DeviceBook, type Granted } from './device-book.js';

@@ -1,4 +1,4 @@
-import { parseIp } from '../../schemas/meta/ip-address.js';
+import { parseIp } from '../../schemas/go/ip-address.js';
 
 /** Returns the eight 16-bit words of an IPv6 address, or none for any other input. */
 export function wordsOf(address: string): number[] {

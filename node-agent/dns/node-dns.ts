@@ -8,7 +8,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
 import { endsFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
-import { parseIpRange } from '../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../schemas/go/ip-address.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 import { machineRoutes, networkInTheWay } from '../network/machine-routes.js';
 import { recordsFile } from './dns-files.js';

@@ -1,6 +1,6 @@
 /** Addresses as names: `5.1.200.10.in-addr.arpa` and the 32 digits of `ip6.arpa`. Pure. */
 import { isIPv4 } from 'node:net';
-import { ipText, parseIp } from '../../schemas/meta/ip-address.js';
+import { ipText, parseIp } from '../../schemas/go/ip-address.js';
 
 /** As Kubernetes writes addresses; undefined for any other name. */
 export function addressOfReverse(name: string): string | undefined {

@@ -5,7 +5,7 @@
 import type { PodActor } from '../pod/pod-actor.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import { type MachineFacts, runningOf } from '../kubelet-api/node-sample.js';
-import type { UsageReader } from '../kubelet-api/usage.js';
+import type { UsageReader } from '../cgroups/usage.js';
 import type { MachineGauge } from './machine-gauge.js';
 import type { ContainerUse, PodUse, VolumeUse } from './pod-use.js';
 

@@ -11,7 +11,7 @@ import {
   labelsOfNamespace,
   namespaceLabelFeed,
   routeFeeds,
-} from '../../networking/gateway-api/gateway-feeds.js';
+} from '../../schemas/messages/gateway-feeds.js';
 import { NOTHING_YET } from '../../schemas/messages/node-link-feeds.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 

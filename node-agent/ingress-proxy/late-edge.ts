@@ -4,7 +4,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { EdgeTold } from '../../networking/proxy/edge-told.js';
 import { edgeSaid, type NodeEdge, type NodeEdgeSaid } from '../../networking/proxy/node-edge-condition.js';
 import { ingressClassFeed, ingressFeed } from '../../schemas/messages/edge-feeds.js';
-import { gatewayClassFeed } from '../../networking/gateway-api/gateway-feeds.js';
+import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 import type { EdgeFollower } from './edge-follower.js';

@@ -16,7 +16,7 @@ import { resourceMetrics } from './resource-metrics.js';
 import { responseStream } from './response-stream.js';
 import { statsSummary } from './stats-summary.js';
 import { usageSample } from './usage-sample.js';
-import type { UsageReader } from './usage.js';
+import type { UsageReader } from '../cgroups/usage.js';
 import { VolumeUsage } from './volume-usage.js';
 
 export interface EndpointParts {

@@ -2,7 +2,7 @@
 import type { ProbeCount } from '../probes/probe-counts.js';
 import type { KnownPod } from './node-sample.js';
 import { type Family, type Labels, labelText, metricsText, type Point } from './prometheus-text.js';
-import type { DiskUsage } from './usage.js';
+import type { DiskUsage } from '../cgroups/usage.js';
 import type { ClaimedVolume } from './volume-usage.js';
 
 /** Of the process that the agent runs in. */

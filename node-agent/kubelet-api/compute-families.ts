@@ -1,7 +1,7 @@
 /** cAdvisor's metrics of CPU, memory and processes. Pure. */
 import type { ContainerResources } from '../containers/container-runtime.js';
 import { constant, counter, detailed, gauge, type MeasuredFamily, type ReadDetails } from './measured-family.js';
-import type { MemoryDetails, UsageDetails } from './usage.js';
+import type { MemoryDetails, UsageDetails } from '../cgroups/usage.js';
 
 /** Only of containers with a CPU limit. */
 const ofThrottling = (name: string, help: string, key: keyof UsageDetails['throttling']): MeasuredFamily =>

@@ -3,8 +3,8 @@ import { connect } from 'node:net';
 import type { BusStream } from '../../bus/stream.js';
 import type { HostAccess } from '../node/node-streams.js';
 import { forward } from '../containers/docker/port-forward.js';
-import type { AskEngine } from './engine-usage.js';
-import type { UsageReader } from './usage.js';
+import type { AskEngine } from '../cgroups/engine-usage.js';
+import type { UsageReader } from '../cgroups/usage.js';
 
 const CONNECT_MS = 5_000;
 
@@ -19,7 +19,7 @@ export class LinuxHost implements HostAccess {
   ) {}
 
   async usage(): Promise<UsageReader> {
-    const { CgroupUsage } = await import('./cgroup-usage.js');
+    const { CgroupUsage } = await import('../cgroups/cgroup-usage.js');
     return new CgroupUsage(this.dataFolder, this.engine);
   }
 

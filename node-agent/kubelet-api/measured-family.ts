@@ -1,6 +1,6 @@
 /** A metric of the machine, its pods and containers: its name, and where its values come from. Pure. */
 import type { ContainerResources } from '../containers/container-runtime.js';
-import type { DiskUsage, NetworkTraffic, Usage, UsageDetails } from './usage.js';
+import type { DiskUsage, NetworkTraffic, Usage, UsageDetails } from '../cgroups/usage.js';
 
 /** What is known of the machine, a pod, a sandbox or a container: each has another part of it. */
 export interface Measured {

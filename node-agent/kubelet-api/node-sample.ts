@@ -3,11 +3,11 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { qosOf } from '../pod/oom-score.js';
 import { containerNamed, namesOfContainers } from '../pod/pod-facts.js';
-import { podCgroupParent } from '../containers/cgroup-parent.js';
+import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import type { ProbeCount } from '../probes/probe-counts.js';
 import { CpuRates } from './cpu-rates.js';
-import type { DiskUsage, MeteredContainer, MeteredPod, NetworkTraffic, Usage, UsageReader } from './usage.js';
+import type { DiskUsage, MeteredContainer, MeteredPod, NetworkTraffic, Usage, UsageReader } from '../cgroups/usage.js';
 
 /** A pod as its agent knows it. */
 export interface KnownPod {

@@ -1,9 +1,9 @@
 /** What a simulated container seems to use: a steady part of what it asks for, or what annotations of its pod say. Pure. */
-import { hashOf } from '../../runtime/shards/slots.js';
+import { hashOf } from '../../runtime/snapshots/slots.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { isQuantity, milliOf, valueOf } from '../../schemas/meta/quantity.js';
 import { SIMULATED_PREFIX } from '../containers/simulated-container.js';
-import type { MeteredContainer, NetworkTraffic, Usage, UsageDetails } from './usage.js';
+import type { MeteredContainer, NetworkTraffic, Usage, UsageDetails } from '../cgroups/usage.js';
 
 export interface Load {
   readonly cores: number;

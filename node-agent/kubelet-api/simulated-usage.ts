@@ -1,7 +1,7 @@
 /** The usage of a simulated machine. Nothing is counted until somebody asks. */
 import type { Clock } from '../../runtime/process/clock.js';
 import { idleLoad, loadOf, sumOf, trafficOf, usageOf } from './simulated-load.js';
-import type { DiskUsage, MachineUsage, MeteredContainer, MeteredPod, PodUsage, UsageReader } from './usage.js';
+import type { DiskUsage, MachineUsage, MeteredContainer, MeteredPod, PodUsage, UsageReader } from '../cgroups/usage.js';
 
 interface Total {
   readonly atMs: number;

@@ -1,7 +1,7 @@
 /** `/stats/summary`: a node's sample in the kubelet's form (stats/v1alpha1 Summary). Pure. */
 import { formatTime } from '../../schemas/meta/time.js';
 import type { ContainerSample, NodeSample, PodSample, Sampled } from './node-sample.js';
-import type { DiskUsage, NetworkTraffic } from './usage.js';
+import type { DiskUsage, NetworkTraffic } from '../cgroups/usage.js';
 import type { ClaimedVolume } from './volume-usage.js';
 
 function cpuAndMemory({ usage, cpuNanoCores }: Sampled, time: string) {

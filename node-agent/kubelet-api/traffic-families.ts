@@ -1,6 +1,6 @@
 /** cAdvisor's metrics of disks and networks. Pure. */
 import { counter, detailed, gauge, type MeasuredFamily } from './measured-family.js';
-import type { DiskTraffic, DiskUsage, NetworkTraffic, PacketCounts } from './usage.js';
+import type { DiskTraffic, DiskUsage, NetworkTraffic, PacketCounts } from '../cgroups/usage.js';
 
 const ofDisks = (name: string, help: string, key: Exclude<keyof DiskTraffic, 'device'>): MeasuredFamily =>
   counter(

@@ -2,7 +2,7 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { KnownPod } from './node-sample.js';
-import type { DiskUsage, UsageReader } from './usage.js';
+import type { DiskUsage, UsageReader } from '../cgroups/usage.js';
 
 export interface ClaimedVolume {
   readonly pod: Pod;

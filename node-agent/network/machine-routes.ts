@@ -1,6 +1,6 @@
 /** The networks that a machine knows, as the kernel lists them: in `/proc/net/route`, with addresses as little-endian hexadecimal numbers, and in `/proc/net/ipv6_route`. */
 import { readFile } from 'node:fs/promises';
-import { type IpRange, ipRangeText, overlaps } from '../../schemas/meta/ip-address.js';
+import { type IpRange, ipRangeText, overlaps } from '../../schemas/go/ip-address.js';
 
 export interface MachineRoute {
   readonly device: string;

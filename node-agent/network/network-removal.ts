@@ -1,10 +1,10 @@
 /** Takes from the machine what one cluster has set up for its pods' network. Their interfaces go with them. */
 import { existsSync } from 'node:fs';
-import { parseIpRange } from '../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { programPath, runProgram } from './machine-program.js';
 import { type RangesOfPods, rangesOfPods, removeRange, removeTunnels } from './machines/paths-removal.js';
 import { policyTableOf, portTableOf, tableOf } from './node-network.js';
-import { SERVERS_FILE } from './services/service-driver.js';
+import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
 
 /** Those that it has had here. */
 export interface UsedRanges extends RangesOfPods {

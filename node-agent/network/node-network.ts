@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import type { NodePlace } from '../../networking/services/fronts.js';
 import type { NetworkQuestion, NetworkTold } from '../../networking/services/network-told.js';
 import { PairedAddresses } from '../../networking/services/paired-addresses.js';
@@ -21,7 +21,7 @@ import { interfacesOf, PodLinks } from './pod-links.js';
 import { choosePodRange, gatewayOf, POD_POOLS } from './pod-range.js';
 import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodsPlace, TablePlace } from './services/rule-table.js';
-import { SERVERS_FILE, type ServiceDriver } from './services/service-driver.js';
+import type { ServiceDriver } from './services/service-driver.js';
 import type { ServiceRules } from './services/service-rules.js';
 import { HealthChecks } from './services/health-checks.js';
 import { listeningPorts } from './services/listening-ports.js';
@@ -29,6 +29,7 @@ import { MachinePorts } from './services/machine-ports.js';
 import { ServiceFollower } from './services/service-follower.js';
 import { StaleFlows } from './services/stale-flows.js';
 import { toldNetwork } from './told-network.js';
+import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
 
 export interface NodeNetworkOptions {
   readonly clusterId: string;

@@ -1,5 +1,5 @@
 /** Which addresses of a machine's range have pods. One that is free again is the last to be given out, since others may still know it. */
-import { containsIp, type IpRange, ipText, parseIp, sizeOf } from '../../schemas/meta/ip-address.js';
+import { containsIp, type IpRange, ipText, parseIp, sizeOf } from '../../schemas/go/ip-address.js';
 
 /** The network's own, and the machine's. */
 const FIRST = 2n;

@@ -4,7 +4,7 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
-import { ipRangeText } from '../../schemas/meta/ip-address.js';
+import { ipRangeText } from '../../schemas/go/ip-address.js';
 import type { PairedAddresses } from '../../networking/services/paired-addresses.js';
 import type { PodInterfaces } from '../containers/pod-interfaces.js';
 import { programPath, runProgram } from './machine-program.js';

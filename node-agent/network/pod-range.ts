@@ -1,6 +1,6 @@
 /** The addresses of a machine's pods: a range that no network of the machine has, and another one for each cluster. Pure. */
 import { hash } from 'node:crypto';
-import { type IpRange, ipText, overlaps, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+import { type IpRange, ipText, overlaps, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 
 /**
  * Where ranges are looked for: seldom used by others, and apart from the usual ranges of Docker, of Services and of home routers. The second is set aside for tests of networks

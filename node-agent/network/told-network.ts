@@ -1,6 +1,6 @@
 /** A node's answer to `troupe network`: what its rules are made of, and where the machine's own routes lead. */
 import { readFile } from 'node:fs/promises';
-import { ipRangeText, overlaps, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+import { ipRangeText, overlaps, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { FrontClaims } from '../../networking/services/front-claims.js';
 import type { NodePlace } from '../../networking/services/fronts.js';

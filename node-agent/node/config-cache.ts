@@ -1,7 +1,6 @@
 /** Caches the ConfigMaps and Secrets that the node's pods reference until they change. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
-import { runtimeHandlers } from '../../schemas/messages/node-link-feeds.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
@@ -9,6 +8,7 @@ import { agentLimits } from '../agent-limits.js';
 import { heardOnce } from '../feeds/heard-once.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 import type { ConfigSource } from '../pod/pod-services.js';
+import { runtimeHandlers } from '../../schemas/messages/node-feeds.js';
 import type { UpLink } from './up-link.js';
 
 interface Kept {

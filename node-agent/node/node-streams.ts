@@ -11,7 +11,7 @@ import type { UsageSample } from '../../schemas/messages/node-usage.js';
 import type { NetworkQuestion, NetworkTold } from '../../networking/services/network-told.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
-import type { UsageReader } from '../kubelet-api/usage.js';
+import type { UsageReader } from '../cgroups/usage.js';
 import type { Machine } from './machine.js';
 import type { PodActor } from '../pod/pod-actor.js';
 import { serveStream } from '../pod/pod-streams.js';

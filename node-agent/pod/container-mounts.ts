@@ -7,7 +7,7 @@ import { dnsOf, resolvConf } from '../network/resolv-conf.js';
 import { hasContent } from '../volumes/volume-content.js';
 import type { StartOrder } from './container-starter.js';
 import { ContainerConfigError } from './environment.js';
-import { expand } from './expansion.js';
+import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { nameAndDomainOf } from './pod-hostname.js';
 import type { PodServices } from './pod-services.js';
 

@@ -1,7 +1,7 @@
 /** Translates a container of a pod spec into the spec that the runtime creates. Pure. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../schemas/meta/quantity.js';
-import { cpuQuotaOf, cpuSharesOf } from '../containers/cgroup-parent.js';
+import { cpuQuotaOf, cpuSharesOf } from '../cgroups/cgroup-parent.js';
 import type {
   ContainerResources,
   ContainerSpec,
@@ -11,7 +11,7 @@ import type {
   SandboxSpec,
 } from '../containers/container-runtime.js';
 import { ContainerConfigError } from './environment.js';
-import { expand } from './expansion.js';
+import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { oomScoreOf } from './oom-score.js';
 import type { ContainerKind } from './pod-facts.js';
 import { holdingText } from './pod-holding.js';

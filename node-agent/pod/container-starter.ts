@@ -1,6 +1,6 @@
 /** Takes one container from spec to running: image, environment, mounts, create, start. Each step can be retried. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
-import { podCgroupParent } from '../containers/cgroup-parent.js';
+import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
 import { simulatedLabels } from '../containers/simulated-container.js';
 import { withSimulatedSecrets } from '../containers/simulated-secrets.js';

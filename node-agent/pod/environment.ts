@@ -3,7 +3,7 @@
  * kubelet's order and precedence.
  */
 import type { ConfigMap, Container, Pod, Secret } from '../../schemas/meta/object.js';
-import { expand } from './expansion.js';
+import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { type ApiService, apiVariables } from './service-variables.js';
 import { variableIn } from './variable-file.js';
 

@@ -8,7 +8,7 @@ import type { Container, Pod, Secret } from '../../schemas/meta/object.js';
 import { type ImageInfo, type RegistryAuth, RuntimeError } from '../containers/container-runtime.js';
 import { whyNoReference } from '../containers/image-reference.js';
 import { agentLimits } from '../agent-limits.js';
-import { goDuration } from './go-duration.js';
+import { goDuration } from '../../schemas/go/format-duration.js';
 import type { PodServices } from './pod-services.js';
 import { authsFor } from './registry-auth.js';
 import type { RestartBackOff } from './restart-back-off.js';

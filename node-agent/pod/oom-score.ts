@@ -7,7 +7,7 @@ import { podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import { type QosClass, qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
-import { oomScoreAdjOf } from '../containers/cgroup-parent.js';
+import { oomScoreAdjOf } from '../cgroups/cgroup-parent.js';
 import { isSidecar } from './pod-facts.js';
 
 const NODE_CRITICAL = 'system-node-critical';

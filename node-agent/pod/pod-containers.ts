@@ -9,7 +9,7 @@ import { ContainerKiller, type KillOrder } from './container-killer.js';
 import { resourcesOf } from './container-spec.js';
 import { createContainer, type StartOrder, startContainer } from './container-starter.js';
 import { ContainerConfigError } from './environment.js';
-import { goDuration } from './go-duration.js';
+import { goDuration } from '../../schemas/go/format-duration.js';
 import { type Handler, hookFailure, runHook } from './hooks.js';
 import { containerNamed, type ContainerKind, graceSecondsOf, podText, toldContainers } from './pod-facts.js';
 import { currentOf, type Doom, giveUp } from './pod-observation.js';

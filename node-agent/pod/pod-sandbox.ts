@@ -1,6 +1,6 @@
 /** Manages one pod's sandbox. It is created before the containers, recreated if it dies, and removed with the pod. */
 import type { Pod } from '../../schemas/meta/object.js';
-import { podCgroupParent } from '../containers/cgroup-parent.js';
+import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
 import { dnsOf, wantsClusterDns } from '../network/resolv-conf.js';
 import { sandboxSpec } from './container-spec.js';

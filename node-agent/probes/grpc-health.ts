@@ -3,7 +3,7 @@ import { connect } from 'node:http2';
 import { callOver } from '../../runtime/grpc/grpc-call.js';
 import { GrpcError, grpcCode } from '../../runtime/grpc/grpc-error.js';
 import { text, whole } from '../../runtime/grpc/protobuf.js';
-import { goDuration } from '../pod/go-duration.js';
+import { goDuration } from '../../schemas/go/format-duration.js';
 
 const STATUSES = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
 

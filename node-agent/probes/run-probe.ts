@@ -1,8 +1,8 @@
 /** One try of a probe's or a hook's handler. Its messages are the kubelet's. */
 import type { Container } from '../../schemas/meta/object.js';
 import { type ContainerRuntime, RuntimeError } from '../containers/container-runtime.js';
-import { expand } from '../pod/expansion.js';
-import { goDuration } from '../pod/go-duration.js';
+import { expand } from '../../schemas/kinds/pod/expansion.js';
+import { goDuration } from '../../schemas/go/format-duration.js';
 import type { ExecSlots } from './exec-slots.js';
 import { type HttpGet, httpRequest, portOf } from './http-request.js';
 import type { HttpProbeRequest, ProbeTransport } from './probe-transport.js';

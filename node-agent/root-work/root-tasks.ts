@@ -1,7 +1,7 @@
 /** Work on this machine that takes root. Each task is plain data and may be repeated, so an agent that isn't root can send it to a process that is. */
 import { lchown, rm } from 'node:fs/promises';
-import { type PodCgroup, shareOut } from '../containers/cgroup-shares.js';
-import { removePodCgroup } from '../containers/docker/pod-cgroup.js';
+import { type PodCgroup, shareOut } from '../cgroups/cgroup-shares.js';
+import { removePodCgroup } from '../cgroups/pod-cgroup.js';
 import { killExecuted } from '../containers/docker/kill-executed.js';
 import { bindSubPath } from '../volumes/bind-sub-path.js';
 import { applyFsGroup, type FsGroup } from '../volumes/fs-group.js';

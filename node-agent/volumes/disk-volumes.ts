@@ -8,8 +8,8 @@ import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { VolumeFolder } from '../../schemas/messages/node-link.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
 import { agentLimits } from '../agent-limits.js';
-import type { NodePlugins } from '../csi/node-plugins.js';
-import { performRootTask, type RootWork } from '../root-work/root-tasks.js';
+import type { NodePlugins } from './csi/node-plugins.js';
+import type { RootWork } from '../root-work/root-tasks.js';
 import type { NodeAllocatable } from './downward-api.js';
 import { DriverVolumes, isOfDriver } from './driver-volumes.js';
 import { ImageFolders } from './image-folders.js';
@@ -32,8 +32,10 @@ export interface DiskVolumesOptions {
   readonly clock: Clock;
   /** For resourceFieldRef of limits that are not set. */
   readonly allocatable: () => NodeAllocatable;
-  /** This process itself where it is absent: it must be root then for tmpfs, fsGroup and subPaths. */
-  readonly asRoot?: RootWork;
+  /** Runs the tasks that require root. */
+  readonly asRoot: RootWork;
+  /** The agent is not root, so `asRoot` sends its tasks to a helper process. */
+  readonly isRootless?: boolean;
   /** Storage drivers; there are none where it is absent. */
   readonly plugins?: Pick<NodePlugins, 'volumes' | 'wanted' | 'leave'> | undefined;
   /** Absent if the agent is not root. */
@@ -55,12 +57,12 @@ export class DiskVolumes implements PodVolumes {
 
   constructor(private readonly options: DiskVolumesOptions) {
     this.root = resolve(options.root);
-    this.asRoot = options.asRoot ?? performRootTask;
+    this.asRoot = options.asRoot;
     const { asRoot, root } = this;
     const { allocatable, clock } = options;
     this.pods = new PodFolders(root);
     this.scratch = new ScratchVolumes(this.pods, allocatable, asRoot);
-    this.written = new WrittenVolumes({ folders: this.pods, clock, allocatable, asRoot, isRoot: !options.asRoot });
+    this.written = new WrittenVolumes({ folders: this.pods, clock, allocatable, asRoot, isRoot: !options.isRootless });
     this.folders = new VolumeFolders(join(dirname(this.root), claimedVolumes), this.asRoot);
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.folders, this.drivers, this.asRoot, clock);

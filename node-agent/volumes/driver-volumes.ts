@@ -3,9 +3,9 @@ import { lstat, mkdir, readlink, rm, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { PersistentVolume, Pod, Volume } from '../../schemas/meta/object.js';
-import { type CsiVolume, inlineVolume, persistentVolume } from '../csi/csi-volume.js';
-import type { CsiSources, CsiVolumes } from '../csi/csi-volumes.js';
-import type { NodePlugins } from '../csi/node-plugins.js';
+import { type CsiVolume, inlineVolume, persistentVolume } from './csi/csi-volume.js';
+import type { CsiSources, CsiVolumes } from './csi/csi-volumes.js';
+import type { NodePlugins } from './csi/node-plugins.js';
 import { writersOf } from './fs-group.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
 

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import type { Logger } from '../../runtime/process/logger.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
-import { joinKubeletFolder } from '../csi/kubelet-folder.js';
-import { createPodDirectory, publishVolume, removePodDirectory } from '../csi/kubelet-pod-directories.js';
-import { Turns } from '../csi/turns.js';
+import { joinKubeletFolder } from './csi/kubelet-folder.js';
+import { createPodDirectory, publishVolume, removePodDirectory } from './csi/kubelet-pod-directories.js';
+import { Turns } from '../turns.js';
 import { isOfDriver } from './driver-volumes.js';
 import type { VolumeSources } from './pod-volumes.js';
 

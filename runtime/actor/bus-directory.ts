@@ -16,7 +16,7 @@ import { BackOff } from '../../schemas/back-off.js';
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { ask as limits } from '../../schemas/limits.js';
 import { type Clock, sleep } from '../process/clock.js';
-import { slotOf, slotsOf } from '../shards/slots.js';
+import { slotOf, slotsOf } from '../snapshots/slots.js';
 import { Directory, type Ref } from './actor.js';
 import { unknownOutcome } from './unknown-outcome.js';
 

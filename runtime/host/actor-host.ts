@@ -18,7 +18,7 @@ import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
 import type { ShardServer } from '../shards/shard-server.js';
-import { slotOf, slotsOf } from '../shards/slots.js';
+import { slotOf, slotsOf } from '../snapshots/slots.js';
 import {
   formatToken,
   type OwnerToken,

@@ -3,7 +3,7 @@
  * drop a shard, which simulates a lost reply from the store.
  */
 import type { Done } from '../../schemas/messages/chaos.js';
-import { slotOf } from '../shards/slots.js';
+import { slotOf } from '../snapshots/slots.js';
 import { AdminReports, type ReportedHost } from './admin-reports.js';
 
 class InjectedFaultError extends Error {

@@ -6,7 +6,7 @@ import type {
   ShardReport,
   TypeReport,
 } from '../../schemas/messages/admin.js';
-import { controllerType, slotOf, slotsOf } from '../shards/slots.js';
+import { controllerType, slotOf, slotsOf } from '../snapshots/slots.js';
 import type { OwnerToken } from '../snapshots/snapshot-store.js';
 import { OwnedStates } from './owned-states.js';
 import type { RunningHost } from './start-host.js';

@@ -7,7 +7,7 @@ import type { Logger } from '../process/logger.js';
 import type { Controller } from '../reconcile/controller.js';
 import type { ControllerShard } from '../reconcile/controller-shard.js';
 import type { ShardServer } from '../shards/shard-server.js';
-import { controllerType } from '../shards/slots.js';
+import { controllerType } from '../snapshots/slots.js';
 
 /** The running controllers of one shard. */
 export interface RunningController {

@@ -1,6 +1,6 @@
 /** Lets an actor write guards on another type, fenced by the actor's ownership of its own shard. */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
-import { slotOf } from '../shards/slots.js';
+import { slotOf } from '../snapshots/slots.js';
 import { formatToken, type SnapshotStore } from '../snapshots/snapshot-store.js';
 
 export interface GuardOwner {

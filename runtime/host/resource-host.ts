@@ -16,7 +16,7 @@ import { unknownOutcome } from '../actor/unknown-outcome.js';
 import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { LossReason, OwnedShards } from '../shards/owned-shards.js';
-import { slotsOf } from '../shards/slots.js';
+import { slotsOf } from '../snapshots/slots.js';
 import {
   type AskRecord,
   type LogEntry,

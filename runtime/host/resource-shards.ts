@@ -7,7 +7,7 @@ import type { KindCatalog } from '../kinds/kind-catalog.js';
 import type { Logger } from '../process/logger.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
 import type { ShardServer } from '../shards/shard-server.js';
-import { slotOf, slotsOf } from '../shards/slots.js';
+import { slotOf, slotsOf } from '../snapshots/slots.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
 import type { ResourceCache, ResourceCaches } from '../views/resource-cache.js';
 import { RecentlyParsed } from './owned-entry.js';

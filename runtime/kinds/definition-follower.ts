@@ -4,7 +4,7 @@ import type { Logger } from '../process/logger.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
-import { customResourceDefinition } from '../../schemas/kinds/extensions/custom-resource-definition.js';
+import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import { customTypeOf } from './custom-type.js';
 import type { KindCatalog } from './kind-catalog.js';
 

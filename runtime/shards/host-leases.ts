@@ -35,8 +35,3 @@ export interface HostLeases {
 export function incarnationOf(host: string, random: string): string {
   return `${host}~${random}`;
 }
-
-/** Returns the stable host name of an incarnation. */
-export function hostOf(incarnation: string): string {
-  return incarnation.slice(0, incarnation.lastIndexOf('~'));
-}

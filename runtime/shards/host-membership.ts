@@ -13,8 +13,9 @@ import type { Announced, HostMessage } from '../../schemas/messages/hosts.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
+import { hostOf } from '../snapshots/incarnation.js';
 import { BusProbe } from './bus-probe.js';
-import { type HostLeases, hostOf, incarnationOf } from './host-leases.js';
+import { type HostLeases, incarnationOf } from './host-leases.js';
 
 export interface HostMembershipDependencies {
   readonly leases: HostLeases;

@@ -4,7 +4,7 @@
  */
 import { sameToken } from '../snapshots/claims.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
-import { slotsOf } from './slots.js';
+import { slotsOf } from '../snapshots/slots.js';
 
 /**
  * Why a shard was lost. `unknown`: the outcome of a store operation is unknown. `generation`: the store is a different

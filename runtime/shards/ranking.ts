@@ -2,7 +2,7 @@
  * Assigns shards to hosts by rendezvous hashing. All hosts compute the same ranking, and a host that joins or leaves
  * moves only the shards for which it ranks first.
  */
-import { controllerType, slotOf } from './slots.js';
+import { controllerType, slotOf } from '../snapshots/slots.js';
 
 /**
  * The home of all actors and controllers that inspect every pod change. Placing them on one host spares the other hosts

@@ -22,13 +22,13 @@ import {
   StoreAwayError,
   UnknownOutcomeError,
 } from '../snapshots/snapshot-store.js';
+import { slotsOf } from '../snapshots/slots.js';
+import { hostOf } from '../snapshots/incarnation.js';
 import type { HostMembership } from './host-membership.js';
-import { hostOf } from './host-leases.js';
 import type { LossReason, OwnedShards } from './owned-shards.js';
 import { firstRanked, type Homes } from './ranking.js';
 import { ShardHandovers } from './shard-handovers.js';
 import type { ShardServer } from './shard-server.js';
-import { slotsOf } from './slots.js';
 
 /** The pause between rounds, so that shards lost or released together are handled in one round. */
 const roundPauseMs = 10;

@@ -2,7 +2,7 @@
  * Copies the objects of one store into an empty one. Neither may be in use. Change logs, claims and guards are not
  * copied; their owners recreate them.
  */
-import { slotOf, slotsOf } from '../shards/slots.js';
+import { slotOf, slotsOf } from './slots.js';
 import type { CommitEntry, SnapshotStore, StoredSnapshot, StoreType } from './snapshot-store.js';
 import { STORE_LIMITS } from './store-limits.js';
 

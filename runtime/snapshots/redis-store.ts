@@ -6,7 +6,7 @@
  */
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
-import { slotsOf } from '../shards/slots.js';
+import { slotsOf } from './slots.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, HEAD_MARK, TRIM } from './redis/commit-script.js';
 import { LogShares } from './redis/log-shares.js';
 import { MemoryWatch } from './redis/memory-watch.js';

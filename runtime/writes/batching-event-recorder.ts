@@ -7,7 +7,7 @@ import { dropOldest } from '../../schemas/meta/drop-oldest.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { keyOf } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
-import { hashOf, slotOfHash } from '../shards/slots.js';
+import { hashOf, slotOfHash } from '../snapshots/slots.js';
 import type { Draft, EventRecorder, ResourceClient } from './resource-client.js';
 
 type Recorded = Parameters<EventRecorder['record']>[0];

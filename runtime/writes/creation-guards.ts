@@ -4,7 +4,7 @@
  */
 import { ForbiddenError, NotFoundError, StatusError } from '../../schemas/errors.js';
 import { definitionTerminating } from '../../schemas/custom/terminating.js';
-import { customResourceDefinition } from '../../schemas/kinds/extensions/custom-resource-definition.js';
+import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { CacheEntry, ResourceCaches } from '../views/resource-cache.js';

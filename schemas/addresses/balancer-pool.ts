@@ -3,7 +3,7 @@
  * one node at a time announces.
  */
 import { hash } from 'node:crypto';
-import { ipText, parseIp, parseIpRange, sizeOf } from '../meta/ip-address.js';
+import { ipText, parseIp, parseIpRange, sizeOf } from '../go/ip-address.js';
 import type { ObjectKey, Service } from '../meta/object.js';
 
 /** The Service condition whose message names the announcing node, as `NODE` or `NODE after PREVIOUS_NODE`. */

@@ -1,5 +1,5 @@
 /** Converts the addresses that servers listen on to those that clients dial. */
-import { parseIp } from '../meta/ip-address.js';
+import { parseIp } from '../go/ip-address.js';
 
 /** True for every spelling of "all interfaces": an empty host, `0`, `0.0.0.0`, `::`, `::0` and so on. */
 export function isWildcardHost(host: string): boolean {

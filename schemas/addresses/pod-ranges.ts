@@ -1,5 +1,5 @@
 /** Allocates each node's pod CIDR from the cluster CIDR. */
-import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../meta/ip-address.js';
+import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../go/ip-address.js';
 
 /**
  * The networks that a node's machine is attached to, reported by its agent. The node's pod CIDR must not overlap them.

@@ -1,5 +1,5 @@
 /** The CIDRs from which Services get their cluster IPs, one per IP family. */
-import { type IpRange, ipRangeText, ipText, overlaps, parseIpRange } from '../meta/ip-address.js';
+import { type IpRange, ipRangeText, ipText, overlaps, parseIpRange } from '../go/ip-address.js';
 
 /** The name of the cluster's initial ServiceCIDR. Its IP families are those that Services can use. */
 export const DEFAULT_SERVICE_CIDR = 'kubernetes';

@@ -3,7 +3,7 @@
  * identified by its keys, and `v:"a"` for a value in a set. Equal elements are equal strings.
  */
 import type { ValueSchema } from '../meta/value-schema.js';
-import { parseExactly } from '../encoding/slow-json.js';
+import { parseExactly } from '../json/slow-json.js';
 import { isJsonObject } from '../patch/json-value.js';
 import { goJson } from './go-json.js';
 

@@ -1,5 +1,5 @@
 /** Validates anyOf, oneOf, allOf and not. If no alternative matches, the errors of the closest one are reported. */
-import { quoted } from '../meta/field-errors.js';
+import { quoted } from '../go/quote.js';
 import type { Report } from './report.js';
 import type { SchemaNode } from './schema-node.js';
 

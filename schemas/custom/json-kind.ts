@@ -1,5 +1,5 @@
 /** Classifies JSON values. */
-import { isInt64 } from '../openapi/exact-number.js';
+import { isInt64 } from '../json/exact-number.js';
 
 /** Bit flags, so that a schema type can accept several kinds. */
 export const TEXT = 1;

@@ -1,6 +1,7 @@
 /** Collects the result of validating a value: deduplicated errors with Kubernetes' messages, and a match score. */
 import type { FieldError } from '../errors.js';
-import { invalid, notSupported, quoted, required, tooLong, tooMany, typeInvalid } from '../meta/field-errors.js';
+import { invalid, notSupported, required, tooLong, tooMany, typeInvalid } from '../meta/field-errors.js';
+import { quoted } from '../go/quote.js';
 
 /** Without a limit, a body of a few megabytes could produce millions of errors. */
 const ERRORS_MAX = 1_000;

@@ -1,6 +1,6 @@
 /** Finds the formats in a CRD that are never validated, which are usually typos. */
 import type { CustomResourceDefinition, JsonSchema } from './definition.js';
-import { isKnownFormat } from './formats.js';
+import { isKnownFormat } from '../formats/formats.js';
 import { innerSchemas } from './raw-schema.js';
 
 /** Searches all versions. A schema that several versions share is reported once. */

@@ -2,7 +2,7 @@
 import { Pattern } from '../cel/regex/pattern.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { JsonSchema } from './definition.js';
-import { type FormatRule, formatRuleOf } from './formats.js';
+import { type FormatRule, formatRuleOf } from '../formats/formats.js';
 import type { Report } from './report.js';
 
 const KEYWORDS = [

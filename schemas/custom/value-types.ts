@@ -1,6 +1,6 @@
 /** Decides which values match a schema's type, and how Kubernetes describes a mismatch. */
 import type { JsonSchema } from './definition.js';
-import { isKnownFormat } from './formats.js';
+import { isKnownFormat } from '../formats/formats.js';
 import { BOOLEAN, FRACTION, LIST, OBJECT, TEXT, WHOLE } from './json-kind.js';
 
 const KINDS: Readonly<Record<string, number>> = {

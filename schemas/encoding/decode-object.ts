@@ -4,7 +4,7 @@ import { structureOf } from '../openapi/structural.js';
 import { cannotBeHandled } from './body-errors.js';
 import type { BodyType } from './body-type.js';
 import { type Decoded, problemsWith, underValidation, unknownFields } from './field-validation.js';
-import { isWhole } from './json-losses.js';
+import { isWhole } from '../json/json-losses.js';
 import { type BodyFormat, json } from './media-types.js';
 import { parseHastily } from './parse-json.js';
 import { isNamedAs, withTypeMeta } from './type-meta.js';

@@ -1,6 +1,6 @@
 /** Parses JSON without losing what JSON.parse loses: duplicate keys and the digits of long numbers. */
-import { isWhole, quotedIn } from './json-losses.js';
-import { type ParsedText, parseSlowly } from './slow-json.js';
+import { isWhole, quotedIn } from '../json/json-losses.js';
+import { type ParsedText, parseSlowly } from '../json/slow-json.js';
 import { bufferOf } from '../meta/buffer-of.js';
 
 const none: string[] = [];

@@ -5,7 +5,7 @@ import type { FieldValidation } from '../messages/resource.js';
 import type { Decoded } from './field-validation.js';
 import { parseJson } from './parse-json.js';
 import { parseYaml } from './yaml/parse-yaml.js';
-import type { ParsedText } from './slow-json.js';
+import type { ParsedText } from '../json/slow-json.js';
 
 const OPEN_BRACE = 0x7b;
 /** Deeper than any real type, and shallow enough that merging cannot overflow the stack. */

@@ -3,7 +3,7 @@ import { BadRequestError } from '../errors.js';
 import type { PatchType } from '../patch/apply-patch.js';
 import { checkOperationCount } from '../patch/json-patch.js';
 import type { BodyType } from './body-type.js';
-import { parseExactly, parseSlowly } from './slow-json.js';
+import { parseExactly, parseSlowly } from '../json/slow-json.js';
 import { bufferOf } from '../meta/buffer-of.js';
 
 export const APPLY = 'application/apply-patch+yaml';

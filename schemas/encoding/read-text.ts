@@ -1,11 +1,11 @@
 /** Decodes the bytes of a text format, JSON or YAML, into a value. */
-import { ExactNumber } from '../openapi/exact-number.js';
+import { ExactNumber } from '../json/exact-number.js';
 import type { JsonObject } from '../patch/json-value.js';
 import { unrecognized } from './body-errors.js';
 import type { BodyType } from './body-type.js';
 import type { BodyValue } from './media-types.js';
 import { YamlSyntaxError } from './yaml/yaml-error.js';
-import { JsonSyntaxError, type ParsedText } from './slow-json.js';
+import { JsonSyntaxError, type ParsedText } from '../json/slow-json.js';
 
 const TYPE_META =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';

@@ -1,6 +1,6 @@
 /** Addresses as Go's `net/netip` parses them: without leading zeros, and with an optional IPv6 zone. */
-import { quoted } from '../meta/field-errors.js';
-import { type IpAddress, parseIp } from '../meta/ip-address.js';
+import { type IpAddress, parseIp } from './ip-address.js';
+import { quoted } from './quote.js';
 
 export interface ZonedAddress {
   readonly ip: IpAddress;

@@ -1,5 +1,5 @@
 /** Numbers as Go's `strconv` parses them. `Number` also takes white space and `0b1`, and rounds large integers. */
-import { quoted } from '../meta/field-errors.js';
+import { quoted } from './quote.js';
 
 const INTEGER = /^[+-]?\d+$/;
 const UINT64_DIGITS = 20;

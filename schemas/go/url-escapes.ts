@@ -1,5 +1,5 @@
 /** Percent-encoding as in Go's `net/url`, where an escape may stand for any byte, valid UTF-8 or not. */
-import { quoted } from '../meta/field-errors.js';
+import { quoted } from './quote.js';
 
 /** The bytes that Go escapes in each part of a URL. */
 const ESCAPED = {

@@ -2,9 +2,9 @@
  * URLs as Go's `net/url` parses them. JavaScript's `URL` follows browsers instead: it trims white space, reads
  * `https:host` and `https:\\host` as `https://host`, rewrites hosts such as `0x7f.1`, and refuses IPv6 zones.
  */
-import { quoted } from '../meta/field-errors.js';
 import { parseAddr } from './netip.js';
 import { escapeError, normalizeEscapes, unescapeText } from './url-escapes.js';
+import { quoted } from './quote.js';
 
 /** The parts are as they were written, escapes included, except that the scheme is in lower case. */
 interface UrlParts {

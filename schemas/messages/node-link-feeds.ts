@@ -8,67 +8,9 @@
  * To add a feed, declare it here and subscribe to it in the agent. See actors/node-links/README.md for the steps.
  */
 import type { KubeObject } from '../meta/object.js';
-import { ingressClassFeed, ingressFeed } from './edge-feeds.js';
-import { edgeNodeFeed } from './edge-node-feed.js';
-import {
-  backendPolicyFeed,
-  gatewayClassFeed,
-  gatewayFeed,
-  grantFeed,
-  listenerSetFeed,
-  namespaceLabelFeed,
-  routeFeeds,
-} from '../../networking/gateway-api/gateway-feeds.js';
-import { namespaceFeed } from './namespace-feed.js';
-import { podRangesFeed } from './pod-ranges-feed.js';
-import { endsFeed, serviceFeed } from './service-feeds.js';
-import { serviceRangeFeed } from './service-range-feed.js';
-import { zoneFeed } from './zone-feed.js';
-
-/** Every node receives the feed, so it must not contain data that only some nodes may read. */
-export interface NodeFeed<Item> {
-  /**
-   * The last token of the feed's subject. Use a new name when the item format changes, because hosts of two versions
-   * serve the feed during an upgrade.
-   */
-  readonly name: string;
-  /** The resource type that the feed is derived from. */
-  readonly type: string;
-  /** The type is a custom resource, whose CRD can be created or deleted at any time. */
-  readonly isCustom?: true;
-  /** A pure function that returns what agents need of an object as plain JSON, or undefined to omit the object. */
-  project(object: KubeObject): Item | undefined;
-}
 
 /** A feed as agents refer to it. A feed without `project` is sent to each node individually, on `down.<node>`. */
 export type FeedName<Item> = Pick<NodeFeed<Item>, 'name'> & Partial<NodeFeed<Item>>;
-
-/** Maps each RuntimeClass to its container runtime handler. */
-export const runtimeHandlers: NodeFeed<string> = {
-  name: 'runtime-handlers',
-  type: 'runtimeclasses.node.k8s.io',
-  project: ({ handler }) => (typeof handler === 'string' ? handler : undefined),
-};
-
-export const nodeFeeds: readonly NodeFeed<unknown>[] = [
-  runtimeHandlers,
-  serviceFeed,
-  endsFeed,
-  namespaceFeed,
-  zoneFeed,
-  podRangesFeed,
-  serviceRangeFeed,
-  ingressFeed,
-  ingressClassFeed,
-  edgeNodeFeed,
-  gatewayClassFeed,
-  gatewayFeed,
-  listenerSetFeed,
-  backendPolicyFeed,
-  ...routeFeeds,
-  grantFeed,
-  namespaceLabelFeed,
-];
 
 /** The changes since position `after`. Items are identified by their objects' keys. */
 export interface FeedDifference<Item = unknown> {
@@ -96,3 +38,18 @@ export interface FeedSnapshot<Item = unknown> {
 
 /** The position of a copy that has not received anything yet. */
 export const NOTHING_YET = '';
+
+/** Every node receives the feed, so it must not contain data that only some nodes may read. */
+export interface NodeFeed<Item> {
+  /**
+   * The last token of the feed's subject. Use a new name when the item format changes, because hosts of two versions
+   * serve the feed during an upgrade.
+   */
+  readonly name: string;
+  /** The resource type that the feed is derived from. */
+  readonly type: string;
+  /** The type is a custom resource, whose CRD can be created or deleted at any time. */
+  readonly isCustom?: true;
+  /** A pure function that returns what agents need of an object as plain JSON, or undefined to omit the object. */
+  project(object: KubeObject): Item | undefined;
+}

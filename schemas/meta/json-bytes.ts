@@ -5,8 +5,8 @@
  * JSON.parse would round numbers like 9223372036854775807. Output that contains such a number ends with a space, which
  * is valid JSON and makes `parseWritten` use an exact parser. Other output has no overhead.
  */
-import { ExactNumber } from '../openapi/exact-number.js';
-import { parseSlowly } from '../encoding/slow-json.js';
+import { ExactNumber } from '../json/exact-number.js';
+import { parseSlowly } from '../json/slow-json.js';
 
 /** Results share chunks of this size to save allocations. Callers that retain a result should copy it. */
 const CHUNK_BYTES = 64 * 1024;

@@ -1,7 +1,8 @@
 /** Kubernetes' rules for ObjectMeta, at creation and at update. */
 import type { FieldError } from '../errors.js';
 import { api } from '../limits.js';
-import { IMMUTABLE, forbidden, invalid, pushInvalid, quoted, required, tooLong } from './field-errors.js';
+import { quoted } from '../go/quote.js';
+import { IMMUTABLE, forbidden, invalid, pushInvalid, required, tooLong } from './field-errors.js';
 import { validateLabels } from './label-selector.js';
 import { dns1123Label, forPrefix, type NameRule, qualifiedName } from './names.js';
 import type { ObjectMeta, OwnerReference } from './object.js';

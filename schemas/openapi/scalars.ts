@@ -4,7 +4,7 @@ import { trimSpace } from '../go/strings.js';
 import { type Instant, parseInstant, quoteTimeText, RFC3339_MICRO } from '../go/time.js';
 import { canonicalQuantity } from '../meta/quantity.js';
 import { formatTime } from '../meta/time.js';
-import { ExactNumber, isInt64 } from './exact-number.js';
+import { ExactNumber, isInt64 } from '../json/exact-number.js';
 import type { ScalarType } from './table.js';
 import { wrongType, wrongValue } from './walk.js';
 

@@ -4,8 +4,8 @@
  * normalized.
  */
 import type { FieldValidation } from '../messages/resource.js';
-import { ExactNumber } from './exact-number.js';
-import { isExact, quotedIn } from '../encoding/json-losses.js';
+import { ExactNumber } from '../json/exact-number.js';
+import { isExact, quotedIn } from '../json/json-losses.js';
 import type { JsonObject } from '../patch/json-value.js';
 import { type FieldPlan, planOf, type TypePlan } from './type-plan.js';
 import { foundUnknown, MapKey, StructureError, startWalk, walk, wrongType } from './walk.js';

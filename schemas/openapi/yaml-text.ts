@@ -4,7 +4,7 @@
  * named exports.
  */
 import { Document, visit } from 'yaml';
-import { ExactNumber } from './exact-number.js';
+import { ExactNumber } from '../json/exact-number.js';
 
 /** The package supports large integers only as bigints. */
 const withDigits = (_key: unknown, value: unknown): unknown =>

@@ -9,7 +9,7 @@ import type { PlugInChoice } from '../../admission/plug-in-choice.js';
 import { admissionConfiguration } from '../../admission/configuration/admission-configuration.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { AdmissionFlags } from './admission-flags.js';
-import { reviewsBy } from '../auth/posted-reviews.js';
+import { reviewsBy } from '../webhooks/posted-reviews.js';
 
 /** Parses a comma-separated list of plugins. `others` are further names that are accepted and change nothing. */
 function namesIn(flag: string, list = '', others: readonly string[] = []): readonly string[] {

@@ -7,7 +7,7 @@ import type { TokenRules } from '../../gateway/access/token-rules.js';
 import type { TrustedProxies } from '../../gateway/access/trusted-proxies.js';
 import type { Life } from '../process/process-ports.js';
 import type { PlugInChoice } from '../../admission/plug-in-choice.js';
-import { type AccessFlags, hasTokenSources } from './access-flags.js';
+import { type AccessFlags, hasTokenSources } from '../auth/access-options.js';
 import { plugInChoiceIn } from '../admission/admission-flags.js';
 import { type Audit, auditIn } from '../audit/audit-flags.js';
 import { tokenRulesIn } from '../auth/token-flags.js';

@@ -5,7 +5,7 @@ import type { Bus } from '../../bus/bus.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
-import { slotsOf } from '../../runtime/shards/slots.js';
+import { slotsOf } from '../../runtime/snapshots/slots.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 
 /** Every cluster has this type, and it has few shards. */

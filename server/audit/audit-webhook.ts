@@ -5,7 +5,7 @@ import { parseDuration } from '../../schemas/cel/values/time.js';
 import type { Life } from '../process/process-ports.js';
 import type { AuditFlags } from './audit-flags.js';
 import type { AuditLosses } from './audit-losses.js';
-import { postsTo } from '../auth/posted-reviews.js';
+import { postsTo } from '../webhooks/posted-reviews.js';
 
 /** kube-apiserver's defaults. */
 const [WAIT, EVENTS_MAX, BUFFER_MAX] = ['30s', 400, 10_000];

@@ -9,7 +9,7 @@ import { parseJson } from '../../schemas/encoding/parse-json.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { Life } from '../process/process-ports.js';
-import { addressIn, noPods } from './direct-connection.js';
+import { addressIn, noPods } from '../webhooks/direct-connection.js';
 import { followFile } from '../process/followed-file.js';
 
 /** Discovery documents and key sets are only a few kB. */

@@ -7,7 +7,7 @@ import { authorizationConfiguration } from '../../schemas/access/read-authorizat
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { Life } from '../process/process-ports.js';
 import { followFile } from '../process/followed-file.js';
-import { reviewsBy } from './posted-reviews.js';
+import { reviewsBy } from '../webhooks/posted-reviews.js';
 
 /** Has no opinion on any request. A request that no authorizer allows is denied. */
 const SILENT: Authorizer = {

@@ -1,7 +1,7 @@
 /** Authenticating proxies, which identify users in request headers (`--requestheader-*`, as in kube-apiserver). */
 import { type ProxyRules, TrustedProxies } from '../../gateway/access/trusted-proxies.js';
 import type { Life } from '../process/process-ports.js';
-import type { AccessFlags } from '../api/access-flags.js';
+import type { AccessFlags } from './access-options.js';
 import { followFile } from '../process/followed-file.js';
 
 /** Parses a comma-separated list. Throws if an item is empty. */

@@ -4,7 +4,7 @@ import type { TokenVerifier } from '../../gateway/access/authenticator.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import type { AnonymousRules } from '../../schemas/access/read-authentication.js';
 import type { Life } from '../process/process-ports.js';
-import type { AccessFlags } from '../api/access-flags.js';
+import type { AccessFlags } from './access-options.js';
 
 export interface TokenSources {
   /** Undefined if no external authenticator is configured. */
@@ -60,7 +60,7 @@ async function reviewedBy(file: string, flags: AccessFlags, { clock, logger }: L
   if (!duration)
     throw new Error(`--authentication-token-webhook-cache-ttl ${kept}: must be a duration, such as 30s or 2m`);
   const { WebhookTokens } = await import('../../gateway/access/webhook-tokens.js');
-  const { reviewsBy } = await import('./posted-reviews.js');
+  const { reviewsBy } = await import('../webhooks/posted-reviews.js');
   try {
     const rules = { version, keptMs: Number(duration.nanos / 1_000_000n) };
     return new WebhookTokens(rules, reviewsBy(file), clock, logger);

@@ -5,14 +5,14 @@
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
-import type { AccessFlags } from '../api/access-flags.js';
+import type { AccessFlags } from '../auth/access-options.js';
 import { openGates } from '../api/api-gates.js';
 import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/authorization.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { EdgeFlag } from '../control-plane/edge-switch.js';
 import type { Life } from '../process/process-ports.js';
-import type { BalancerPoolFlag } from '../../cli/flags/balancer-pool-flag.js';
-import type { NodeGraceFlag } from '../../cli/flags/node-grace-flag.js';
+import type { BalancerPoolFlag } from '../flags/balancer-pool-flag.js';
+import type { NodeGraceFlag } from '../flags/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, networkSwitch } from '../node/machine-network.js';
 import { nodePortsOf } from '../api/node-port.js';

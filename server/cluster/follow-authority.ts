@@ -5,7 +5,7 @@ import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { ControllerHost } from '../../runtime/host/controller-host.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { controllerType } from '../../runtime/shards/slots.js';
+import { controllerType } from '../../runtime/snapshots/slots.js';
 import type { Ends } from '../process/process-ports.js';
 import type { AlsoWhen } from '../auth/served-certificates.js';
 

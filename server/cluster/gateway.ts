@@ -11,7 +11,7 @@ import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { PEOPLE } from '../../schemas/kinds/access/people.js';
-import type { AccessFlags } from '../api/access-flags.js';
+import type { AccessFlags } from '../auth/access-options.js';
 import { openGates } from '../api/api-gates.js';
 import { type ApiFacts, serveApi } from '../api/api-server.js';
 import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/authorization.js';

@@ -6,7 +6,7 @@ import { UpLink } from '../../node-agent/node/up-link.js';
 import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { chooseMachine, type MachineChoice } from '../node/choose-machine.js';
 import { knownClusterId } from '../node/cluster-id.js';
-import type { NodeRegistrationFlags } from '../../cli/flags/node-registration-flags.js';
+import type { NodeRegistrationFlags } from '../flags/node-registration-flags.js';
 import { keepMachine } from '../node/kept-machine.js';
 import { nodeNamesOf, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, networkSwitch } from '../node/machine-network.js';

@@ -1,6 +1,6 @@
 /** Picks a Service CIDR for a new cluster that does not overlap any of this machine's networks. */
 import { machineRoutes, networkInTheWay, ownNetworks } from '../../node-agent/network/machine-routes.js';
-import { parseIpRange } from '../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { freeServiceRange, USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import type { FoundingParts } from './service-ranges.js';
 

@@ -10,7 +10,7 @@ import type { Turn } from '../../runtime/process/turn.js';
 import { defaultRoles } from '../../schemas/kinds/access/default-roles.js';
 import { flowControlObjects } from '../../schemas/kinds/flow-control/flow-control-objects.js';
 import { localApiServices } from '../../schemas/kinds/extensions/local-api-services.js';
-import { groupVersions } from '../../schemas/kinds/registry.js';
+import { groupVersions } from '../../schemas/kind-registry.js';
 
 /** Starts after the current turn, in which the cluster reports ready. Whatever fails is created at the next start. */
 export function ensureDefaults(

@@ -9,7 +9,7 @@ import { type NewObject, withDialableServer } from '../../schemas/kinds/core/boo
 import { reconciledRole } from '../../schemas/kinds/access/reconciled-role.js';
 import { reconciledFlow } from '../../schemas/kinds/flow-control/reconciled-flow.js';
 import { withSecondRange } from '../../schemas/kinds/networking/service-cidr.js';
-import { kindByGvk } from '../../schemas/kinds/registry.js';
+import { kindByGvk } from '../../schemas/kind-registry.js';
 import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
 
 /** Created first because other objects depend on them. */

@@ -2,7 +2,7 @@
  * The cluster's Service CIDRs. The IPv4 one is chosen when the cluster is created; an IPv6 one is added by the first
  * start that specifies it. Neither can change afterwards.
  */
-import type { IpRange } from '../../schemas/meta/ip-address.js';
+import type { IpRange } from '../../schemas/go/ip-address.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { ServiceCidr } from '../../schemas/kinds/networking/service-cidr.js';

@@ -18,7 +18,7 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { EdgeSwitch } from '../../networking/proxy/edge-record.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import { apiServiceOf, type ServiceRanges } from '../../schemas/addresses/service-ranges.js';
-import type { AccessFlags } from '../api/access-flags.js';
+import type { AccessFlags } from '../auth/access-options.js';
 import { openGates } from '../api/api-gates.js';
 import { serveApi } from '../api/api-server.js';
 import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/authorization.js';

@@ -7,7 +7,7 @@ import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
 import { commandLine, dataFlag, shownPath } from '../process/command-line.js';
 import { claimsWithVolumes, deletionOrder, isClusterFolder, isOwn, refuseForeign } from '../node/data-folder.js';
 import { DockerTraces } from './docker-traces.js';
-import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../../fleet/install/machine-directories.js';
+import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../process/machine-directories.js';
 import { Progress } from '../process/progress.js';
 import { agreed, isAnybodyThere } from '../process/question.js';
 import { type RunFile, removeRunFile, runningCluster } from '../process/run-file.js';
@@ -67,8 +67,8 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
 /** Only a cluster run by root has files in the kubelet directory. */
 async function leavePlugins(dataFolder: string, purge: boolean | undefined): Promise<void> {
   if (process.geteuid?.() !== 0) return;
-  const { removePodDirectories } = await import('../../node-agent/csi/kubelet-pod-directories.js');
-  const { kubeletFolder, leaveKubeletFolder } = await import('../../node-agent/csi/kubelet-folder.js');
+  const { removePodDirectories } = await import('../../node-agent/volumes/csi/kubelet-pod-directories.js');
+  const { kubeletFolder, leaveKubeletFolder } = await import('../../node-agent/volumes/csi/kubelet-folder.js');
   await removePodDirectories(kubeletFolder, dataFolder);
   if (purge) await leaveKubeletFolder(kubeletFolder, dataFolder);
 }

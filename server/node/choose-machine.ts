@@ -5,7 +5,7 @@ import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/do
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
 import { chosenDocker } from './chosen-docker.js';
-import { type EdgeFlags, edgeFlagsIn } from '../../cli/flags/edge-flags.js';
+import { type EdgeFlags, edgeFlagsIn } from '../flags/edge-flags.js';
 import { ensureEngine } from './docker-engine.js';
 import { type KeptMachine, keptMachine, withKept } from './kept-machine.js';
 import type { MachineOptions } from './machine.js';

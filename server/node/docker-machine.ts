@@ -5,7 +5,7 @@ import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-parts.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
 import type { RootProcessOptions } from '../../node-agent/containers/docker-root-process.js';
-import type { NodePlugins, NodePluginsParts } from '../../node-agent/csi/node-plugins.js';
+import type { NodePlugins, NodePluginsParts } from '../../node-agent/volumes/csi/node-plugins.js';
 import type { ApiDoor } from '../../node-agent/network/machines/api-door.js';
 import type { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
@@ -13,6 +13,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { ApiPlace } from '../../networking/services/fronts.js';
 import { networkSaid } from '../../networking/services/node-network-condition.js';
 import { policyAnnotation } from '../../networking/policies/enforcement.js';
+import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import { loginFiles } from './chosen-docker.js';
@@ -71,7 +72,7 @@ export async function startDocker(
   const { bus, clock, random, turn, logger, clusterId, policies = true } = parts;
   const thresholds = chosen ?? defaultThresholds(parts.isControlPlane);
   const root = await containedRoot({ docker, clusterId, clock });
-  const asRoot = root && { asRoot: root.run };
+  const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
   const guarded = await guardedLinksOf({ ...parts, policies }, network);
   const hostPorts = await hostPortsOf(parts, network);
   const runtime = new DockerRuntime({
@@ -84,7 +85,8 @@ export async function startDocker(
     hostPorts,
     loginFiles: loginFiles(),
     credentials: await credentialsOf(machine, parts),
-    ...(root && { ...asRoot, startAsRoot: root.start }),
+    ...privileges,
+    ...(root && { startAsRoot: root.start }),
   });
   const plugins = root ? undefined : await nodePlugins(parts, (drivers) => agent.tellDrivers(drivers));
   const volumes = new DiskVolumes({
@@ -92,7 +94,7 @@ export async function startDocker(
     published: root ? undefined : await publishedVolumes(parts),
     root: path.join(parts.dataFolder, 'pods'),
     clock,
-    ...asRoot,
+    ...privileges,
     allocatable: () => ({
       cpuMillis: availableParallelism() * 1_000,
       memoryBytes: totalmem(),
@@ -193,17 +195,14 @@ async function nodePlugins(
   tell: NodePluginsParts['tell'],
 ): Promise<NodePlugins> {
   const { bootId = '' } = machineIds();
-  const [{ NodePlugins: Plugins }, { performRootTask: asRoot }] = await Promise.all([
-    import('../../node-agent/csi/node-plugins.js'),
-    import('../../node-agent/root-work/root-tasks.js'),
-  ]);
-  return new Plugins({ dataFolder: path.resolve(dataFolder), clock, logger, bootId, tell, asRoot });
+  const { NodePlugins: Plugins } = await import('../../node-agent/volumes/csi/node-plugins.js');
+  return new Plugins({ dataFolder: path.resolve(dataFolder), clock, logger, bootId, tell, asRoot: performRootTask });
 }
 
 async function publishedVolumes({ dataFolder, logger }: MachineParts): Promise<PublishedVolumes> {
   const [{ PublishedVolumes: Volumes }, { kubeletFolder }] = await Promise.all([
     import('../../node-agent/volumes/published-volumes.js'),
-    import('../../node-agent/csi/kubelet-folder.js'),
+    import('../../node-agent/volumes/csi/kubelet-folder.js'),
   ]);
   return new Volumes({ root: kubeletFolder, dataFolder: path.resolve(dataFolder), logger });
 }

@@ -6,7 +6,7 @@ import type { OpenCare } from '../../node-agent/node/late-care.js';
 import type { UpkeepOptions } from '../../node-agent/housekeeping/machine-upkeep.js';
 import { type Threshold, thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
-import { evictionDefaults } from './eviction-defaults.js';
+import { evictionDefaults } from '../flags/eviction-defaults.js';
 import { logRootsOf } from './log-roots.js';
 import type { Progress } from '../process/progress.js';
 

@@ -10,7 +10,7 @@ import type { LogPlace } from '../../node-agent/ingress-proxy/requests/request-l
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
-import { type EdgeFlags, edgeFlagsIn, proxySettingsOf } from '../../cli/flags/edge-flags.js';
+import { type EdgeFlags, edgeFlagsIn, proxySettingsOf } from '../flags/edge-flags.js';
 import type { MachineParts } from './machine.js';
 import { machineAddress } from '../process/machine-address.js';
 

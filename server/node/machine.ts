@@ -15,7 +15,7 @@ import type { Turn } from '../../runtime/process/turn.js';
 import { FLAG_LABELS_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import { STANDS_IN_FOR } from '../../schemas/kinds/storage/folder-volumes.js';
 import { dns1123Subdomain, labelValue } from '../../schemas/meta/names.js';
-import type { EdgeFlags } from '../../cli/flags/edge-flags.js';
+import type { EdgeFlags } from '../flags/edge-flags.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';

@@ -1,11 +1,10 @@
 /** Parses and formats durations such as 500ms, 10s and 2m. */
-import { ChaosError } from '../../cli/commands/chaos/chaos-error.js';
 import { parseDurationMs } from '../../schemas/go/duration.js';
 
-/** Throws ChaosError if `text` is not a duration. */
+/** Throws a one-line Error if `text` is not a duration. */
 export function durationMs(text: string): number {
   const ms = parseDurationMs(text.trim());
-  if (ms === undefined) throw new ChaosError(`${JSON.stringify(text)} is no duration: write 500ms, 10s or 2m`);
+  if (ms === undefined) throw new Error(`${JSON.stringify(text)} is no duration: write 500ms, 10s or 2m`);
   return ms;
 }
 

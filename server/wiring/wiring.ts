@@ -40,7 +40,7 @@ import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { Views } from '../../runtime/views/view.js';
 import { postJsonOver } from '../../runtime/webhooks/post-json.js';
-import { hiddenKinds, kinds } from '../../schemas/kinds/registry.js';
+import { hiddenKinds, kinds } from '../../schemas/kind-registry.js';
 import { rightsByRoles } from './rights-by-roles.js';
 import type { Sharing, WiringPorts } from './wiring-ports.js';
 import { actorOriginator, systemOriginator } from './system-originator.js';

@@ -2,10 +2,10 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import type { CsiVolume } from '../../node-agent/csi/csi-volume.js';
-import type { CsiSources } from '../../node-agent/csi/csi-volumes.js';
-import { NodePlugins, type ToldDrivers } from '../../node-agent/csi/node-plugins.js';
-import { nodeCan } from '../../node-agent/csi/csi-messages.js';
+import type { CsiVolume } from '../../node-agent/volumes/csi/csi-volume.js';
+import type { CsiSources } from '../../node-agent/volumes/csi/csi-volumes.js';
+import { NodePlugins, type ToldDrivers } from '../../node-agent/volumes/csi/node-plugins.js';
+import { nodeCan } from '../../node-agent/volumes/csi/csi-messages.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { mountsBelow, unmountBelow } from '../../node-agent/volumes/mounts.js';
 import { SystemClock } from '../../runtime/process/clock.js';

@@ -16,11 +16,12 @@ import { PodAddresses } from '../../node-agent/network/pod-addresses.js';
 import { PodLinks } from '../../node-agent/network/pod-links.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
-import { parseIpRange } from '../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { waitFor } from '../harness/deadlines.js';
 import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
 import { aContainer, aSandbox, logText, type RuntimeStage, runtimeContract } from './container-runtime.js';
 import { createStreamPair } from '../../bus/memory-stream.js';
+import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { readAll } from './read-all.js';
 
 const found = await findDocker();
@@ -29,7 +30,8 @@ const withDocker = found.docker ? test.serial : test.serial.skip;
 const docker = found.docker as Docker;
 const clock = new SystemClock();
 const clusterId = `test-${randomUUID()}`;
-const newRuntime = () => new DockerRuntime({ docker, nodeName: 'test', clusterId, clock, logger: silentLogger });
+const newRuntime = () =>
+  new DockerRuntime({ asRoot: performRootTask, docker, nodeName: 'test', clusterId, clock, logger: silentLogger });
 const runtime = newRuntime();
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -295,6 +297,7 @@ withDocker('while Docker is away nothing has ended; what did end meanwhile is to
   const socketPath = join(directory, 'docker.sock');
   const line = await aCut(socketPath);
   const distant = new DockerRuntime({
+    asRoot: performRootTask,
     docker: { socketPath },
     nodeName: 'test',
     clusterId,
@@ -341,7 +344,15 @@ withDocker(
       rejoin: async (_pid: number, address: string) => void rejoined.push(address),
       wholeOnes: async () => () => isWhole,
     };
-    const own = new DockerRuntime({ docker, nodeName: 'lists', clusterId, clock, logger: silentLogger, interfaces });
+    const own = new DockerRuntime({
+      asRoot: performRootTask,
+      docker,
+      nodeName: 'lists',
+      clusterId,
+      clock,
+      logger: silentLogger,
+      interfaces,
+    });
     t.teardown(() => own.removeAll());
     const pod = newPod();
     const sandbox = await own.createSandbox(aSandbox(pod));
@@ -366,7 +377,15 @@ function runtimeWithOneAddress(nodeName: string): DockerRuntime {
   const addresses = new PodAddresses(parseIpRange('10.9.0.0/30')!);
   const links = new PodLinks({ addresses, gateway: '10.9.0.1', mark: 'nothing', clock });
   const interfaces = Object.assign(links, { join: async () => {}, rejoin: async () => {} });
-  return new DockerRuntime({ docker, nodeName, clusterId, clock, logger: silentLogger, interfaces });
+  return new DockerRuntime({
+    asRoot: performRootTask,
+    docker,
+    nodeName,
+    clusterId,
+    clock,
+    logger: silentLogger,
+    interfaces,
+  });
 }
 
 withDocker(

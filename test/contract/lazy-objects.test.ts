@@ -3,7 +3,7 @@ import test from 'ava';
 import type { OwnerToken, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { TypeCache } from '../../runtime/views/type-cache.js';
-import { kindByType } from '../../schemas/kinds/registry.js';
+import { kindByType } from '../../schemas/kind-registry.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { encodeCanonical } from '../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

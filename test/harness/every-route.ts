@@ -5,7 +5,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { servedSubresources } from '../../gateway/discovery/own-subresources.js';
-import { hiddenKinds, kinds } from '../../schemas/kinds/registry.js';
+import { hiddenKinds, kinds } from '../../schemas/kind-registry.js';
 import { ownRoot } from './checkout.js';
 
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];

@@ -7,7 +7,7 @@ import type {
   ListenerSetItem,
   PolicyItem,
   RouteItem,
-} from '../../networking/gateway-api/gateway-objects.js';
+} from '../../schemas/messages/gateway-objects.js';
 import { gatewayPlan } from '../../networking/gateway-api/gateway-plan.js';
 import { edgeSecret } from '../../networking/ingress/ingress-sources.js';
 import { readAuthorities } from '../../networking/proxy/read-authorities.js';

@@ -13,7 +13,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import type { FeedName } from '../../schemas/messages/node-link-feeds.js';
 import { type PodRangeItem, podRangesFeed } from '../../schemas/messages/pod-ranges-feed.js';
 import { serviceRangeFeed } from '../../schemas/messages/service-range-feed.js';
-import { parseIpRange } from '../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { DEFAULT_SERVICE_CIDR } from '../../schemas/addresses/service-ranges.js';
 import { until } from './kubectl-session.js';
 import { ManualClock } from './manual-clock.js';

@@ -14,6 +14,7 @@ import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import { NodeAgent } from '../../node-agent/node/node-agent.js';
 import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';
 import { NetworkProbeTransport } from '../../node-agent/probes/network-probe-transport.js';
+import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { DiskVolumes } from '../../node-agent/volumes/disk-volumes.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger as logger } from '../../runtime/process/logger.js';
@@ -39,9 +40,9 @@ let runtime: DockerRuntime;
 let agent: NodeAgent;
 
 async function startAgent(): Promise<void> {
-  runtime = new DockerRuntime({ docker, nodeName: 'here', clusterId, clock, logger });
+  runtime = new DockerRuntime({ asRoot: performRootTask, docker, nodeName: 'here', clusterId, clock, logger });
   const allocatable = () => ({ cpuMillis: 2_000, memoryBytes: 4 * 1024 ** 3 });
-  const volumes = new DiskVolumes({ root: join(folder, 'pods'), clock, allocatable });
+  const volumes = new DiskVolumes({ asRoot: performRootTask, root: join(folder, 'pods'), clock, allocatable });
   const dataStore = new FileAgentState(join(folder, 'agent.json'));
   const options = { addresses: [{ type: 'InternalIP', address: '127.0.0.1' }] };
   const transport = new NetworkProbeTransport();

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { nextControlPlaneChange } from '../../fleet/supervisor/control-plane-watch.js';
-import { FactsFeed } from '../../fleet/supervisor/facts-feed.js';
+import { FactsFeed } from '../../fleet/join/facts-feed.js';
 import { ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import { applyCaCertificate } from '../../fleet/supervisor/peer-reports.js';

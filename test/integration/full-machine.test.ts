@@ -19,8 +19,9 @@ import { MachineUpkeep } from '../../node-agent/housekeeping/machine-upkeep.js';
 import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
 import { dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';
-import { CgroupUsage } from '../../node-agent/kubelet-api/cgroup-usage.js';
+import { CgroupUsage } from '../../node-agent/cgroups/cgroup-usage.js';
 import { NetworkProbeTransport } from '../../node-agent/probes/network-probe-transport.js';
+import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { DiskVolumes } from '../../node-agent/volumes/disk-volumes.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger as logger } from '../../runtime/process/logger.js';
@@ -95,6 +96,7 @@ asRoot(
     const dataFolder = join(disk, 'agent');
     const logFolder = join(disk, 'log');
     const runtime = new DockerRuntime({
+      asRoot: performRootTask,
       docker: engine.docker,
       nodeName: 'here',
       clusterId: randomUUID(),
@@ -107,6 +109,7 @@ asRoot(
       nodeName: 'here',
       runtime,
       volumes: new DiskVolumes({
+        asRoot: performRootTask,
         root: join(dataFolder, 'pods'),
         clock,
         allocatable: () => ({ cpuMillis: 2_000, memoryBytes: 4e9 }),

@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { ipText, parseIpRange } from '../../schemas/meta/ip-address.js';
+import { ipText, parseIpRange } from '../../schemas/go/ip-address.js';
 import { aPod } from '../harness/a-workload.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';

@@ -1,5 +1,5 @@
 /** Asks the rules of two nodes what their machines would do with a connection, without a machine. */
-import { parseIp } from '../../schemas/meta/ip-address.js';
+import { parseIp } from '../../schemas/go/ip-address.js';
 import type { Labels } from '../../schemas/meta/label-selector.js';
 import { membersOf, nodeRules, type NodeRules, type Policies } from '../../networking/policies/node-rules.js';
 import { type Passage, passagesOf } from '../../networking/policies/passages.js';

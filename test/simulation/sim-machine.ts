@@ -3,10 +3,6 @@ import type { Bus } from '../../bus/bus.js';
 import { MemoryAgentState } from '../../node-agent/node/agent-state.js';
 import type { CaredAgent, MachineCare } from '../../node-agent/node/late-care.js';
 import { NodeAgent } from '../../node-agent/node/node-agent.js';
-// Loaded before a life begins: to read a file takes time that no seed knows.
-import '../../node-agent/housekeeping/evictor.js';
-import '../../node-agent/housekeeping/image-keeper.js';
-import '../../node-agent/kubelet-api/agent-endpoints.js';
 import type { MachineGauge } from '../../node-agent/housekeeping/machine-gauge.js';
 import { MachineUpkeep } from '../../node-agent/housekeeping/machine-upkeep.js';
 import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
@@ -15,7 +11,7 @@ import { ServiceFollower } from '../../node-agent/network/services/service-follo
 import type { SimulatedNetwork } from '../../node-agent/containers/simulated-network.js';
 import { SimulatedTransport } from '../../node-agent/containers/simulated-transport.js';
 import { SimulatedUsage } from '../../node-agent/kubelet-api/simulated-usage.js';
-import { runtimeHandlers } from '../../schemas/messages/node-link-feeds.js';
+import { runtimeHandlers } from '../../schemas/messages/node-feeds.js';
 import { DiskAudit } from './disk-audit.js';
 import { DiskFolders, DiskRuntime } from './disk-runtime.js';
 import { isOfJob } from './job-user.js';
@@ -24,6 +20,10 @@ import { loggerOf } from './sim-control-plane.js';
 import { diskBytes, SimDisk } from './sim-disk.js';
 import type { Life } from './world/life.js';
 import type { World } from './world/world.js';
+// Loaded before a life begins: to read a file takes time that no seed knows.
+import '../../node-agent/housekeeping/evictor.js';
+import '../../node-agent/housekeeping/image-keeper.js';
+import '../../node-agent/kubelet-api/agent-endpoints.js';
 
 export const machineCpuMillis = 4_000;
 const CPU_CORES = 4;

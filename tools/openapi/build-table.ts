@@ -7,7 +7,7 @@ import { goFacts } from '../../schemas/openapi/go-types.js';
 import { mergeFacts } from '../../schemas/openapi/merge-keys.js';
 import { structFields } from '../../schemas/openapi/struct-fields.js';
 import type { FieldShape, ScalarType, TypeShape } from '../../schemas/openapi/table.js';
-import type { Model, ModelField, Models } from './read-models.js';
+import type { Model, ModelField, Models } from '../../schemas/openapi/paths/models.js';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 type Field = Mutable<FieldShape>;

@@ -20,5 +20,5 @@ writeFileSync(join(out, 'table.json'), JSON.stringify(table));
 writeFileSync(join(out, 'field-numbers.json'), JSON.stringify(fieldNumbers));
 writeFileSync(join(out, 'shared-descriptions.json'), JSON.stringify(sharedDescriptions(models)));
 
-const { kinds } = await import('../../schemas/kinds/registry.js');
+const { kinds } = await import('../../schemas/kind-registry.js');
 writeDocuments(out, kinds, table, models);

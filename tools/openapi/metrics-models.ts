@@ -2,7 +2,7 @@
  * The types of metrics.k8s.io. kubernetes-models lacks them, because Kubernetes serves them through an add-on. Build
  * step only.
  */
-import type { Model, ModelField, Models } from './read-models.js';
+import type { Model, ModelField, Models } from '../../schemas/openapi/paths/models.js';
 
 const HOME = 'io.k8s.metrics.pkg.apis.metrics.v1beta1';
 const field = (name: string, type: string, description: string): ModelField => ({

@@ -4,14 +4,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { DocumentList } from '../../schemas/openapi/documents.js';
-import { discoveryPaths } from './discovery-paths.js';
 import { pathItem } from '../../schemas/openapi/paths/document-paths.js';
-import { documentProtobuf } from './document-protobuf.js';
+import { documentProtobuf } from '../../schemas/openapi/document-protobuf.js';
 import { definitionsOf, type Dialect, type Json, type Table } from '../../schemas/openapi/paths/document-schemas.js';
 import { pathsOf } from '../../schemas/openapi/paths/kind-paths.js';
 import { meta, type PathItem, rootOf, type ServedKind } from '../../schemas/openapi/paths/operation.js';
 import { sharedParameters } from '../../schemas/openapi/paths/parameters.js';
-import type { Models } from './read-models.js';
+import type { Models } from '../../schemas/openapi/paths/models.js';
+import { discoveryPaths } from './discovery-paths.js';
 
 const info = { title: 'Kubernetes', version: 'v1.36.0' };
 const securitySchemes = {

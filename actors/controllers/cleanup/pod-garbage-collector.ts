@@ -17,8 +17,8 @@ import {
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { inBatches } from '../in-batches.js';
-import { type NodeItem, nodesView } from '../nodes/node-view.js';
-import { isFinished, type PodItem, podsView } from '../workloads/pod-view.js';
+import { type NodeItem, nodesView } from '../node-view.js';
+import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
 
 /** Cannot collide with a pod's key, which always includes a namespace. */

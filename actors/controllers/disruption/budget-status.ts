@@ -9,7 +9,7 @@ import {
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition, PodDisruptionBudget } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
-import type { PodItem } from '../workloads/pod-view.js';
+import type { PodItem } from '../pod-view.js';
 
 /** How long an eviction may take before the budget counts the pod again. */
 const DELETION_TIMEOUT_MS = 2 * 60_000;

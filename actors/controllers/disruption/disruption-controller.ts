@@ -22,7 +22,7 @@ import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { budgetStatus, disruptedOf, type Disrupted, expectationOf, failedStatus, needsScale } from './budget-status.js';
 import { budgetsView } from './budget-view.js';
-import { type PodItem, podsView } from '../workloads/pod-view.js';
+import { type PodItem, podsView } from '../pod-view.js';
 import { WorkloadScales } from './workload-scales.js';
 
 const UNMANAGED =

@@ -1,6 +1,6 @@
 /** Deletes a terminating namespace's contents, pods first (KEP-5080), and removes its finalizer once it is empty. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
-import { customResourceDefinition } from '../../../schemas/kinds/extensions/custom-resource-definition.js';
+import { customResourceDefinition } from '../../../schemas/custom/custom-resource-definition.js';
 import type { Condition, KubeObject, Namespace, ObjectKey, Ties } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
@@ -21,7 +21,7 @@ import { namespacesView } from './namespace-view.js';
 import { objectsView } from '../object-view.js';
 import type { RemoteContent } from './remote-content.js';
 import { TRACKING } from '../workloads/job/job-pod.js';
-import { isFinished, type PodItem, podsView } from '../workloads/pod-view.js';
+import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
 
 const FINALIZER = 'kubernetes';

@@ -6,7 +6,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
-import { gatewayTypes, newerGatewayTypes } from '../../../networking/gateway-api/gateway-feeds.js';
+import { gatewayTypes, newerGatewayTypes } from '../../../schemas/messages/gateway-feeds.js';
 import type { PoolSpan } from '../../../schemas/addresses/balancer-pool.js';
 import type { GatewayStatuses } from './gateway-statuses.js';
 

@@ -3,7 +3,7 @@
  */
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { GATEWAY_GROUP } from '../../../networking/gateway-api/gateway-objects.js';
+import { GATEWAY_GROUP } from '../../../schemas/messages/gateway-objects.js';
 import {
   type GatewayService,
   gatewayServiceKey,

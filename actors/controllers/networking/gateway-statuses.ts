@@ -10,7 +10,7 @@ import type {
   ListenerSetItem,
   PolicyItem,
   RouteItem,
-} from '../../../networking/gateway-api/gateway-objects.js';
+} from '../../../schemas/messages/gateway-objects.js';
 import { homeOf } from '../../../networking/gateway-api/gateway-places.js';
 import { gatewayPlan } from '../../../networking/gateway-api/gateway-plan.js';
 import {
@@ -44,8 +44,7 @@ import {
   listenerSetFeed,
   namespaceLabelFeed,
   routeFeeds,
-} from '../../../networking/gateway-api/gateway-feeds.js';
-import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
+} from '../../../schemas/messages/gateway-feeds.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { ConfigMap, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
@@ -53,6 +52,7 @@ import { formatTime } from '../../../schemas/meta/time.js';
 import type { PoolSpan } from '../../../schemas/addresses/balancer-pool.js';
 import { makeOnce } from '../class-made-once.js';
 import { unlessGone } from '../write-errors.js';
+import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
 import { secretsView, servicesView } from './edge-views.js';
 import { keepService, type OwnedService, ownedServicesView } from './gateway-services.js';
 import { GatewayWarnings } from './gateway-warnings.js';

@@ -1,6 +1,6 @@
 /** Records events for problems that keep a valid Gateway from being served. Each is recorded once while it lasts. */
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
-import { GATEWAY_GROUP } from '../../../networking/gateway-api/gateway-objects.js';
+import { GATEWAY_GROUP } from '../../../schemas/messages/gateway-objects.js';
 import { listenerIdOf } from '../../../networking/gateway-api/gateway-plan.js';
 import { isServed, type SeenListener } from '../../../networking/gateway-api/listeners.js';
 import type { EdgeNode } from '../../../networking/ingress/ingress-status.js';

@@ -2,7 +2,7 @@
 import { isReservation, ADDRESS_TYPE } from '../../../schemas/kinds/networking/service-holdings.js';
 import type { ServiceCidr } from '../../../schemas/kinds/networking/service-cidr.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
-import { containsIp, type IpAddress, type IpRange, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { containsIp, type IpAddress, type IpRange, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Condition, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';

@@ -3,7 +3,7 @@
  * is the likelier cause. Pure.
  */
 import type { Condition, Node, Taint } from '../../../schemas/meta/object.js';
-import type { NodeItem } from './node-view.js';
+import type { NodeItem } from '../node-view.js';
 
 /** If a larger share of nodes is silent, the fault is assumed to be the control plane's. */
 const SILENT_SHARE_MAX = 0.55;

@@ -2,7 +2,7 @@
 import type { Taint } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { tolerates } from '../../../schemas/meta/tolerations.js';
-import type { PodItem } from '../workloads/pod-view.js';
+import type { PodItem } from '../pod-view.js';
 
 export const isExecuting = ({ effect }: Taint): boolean => effect === 'NoExecute';
 

@@ -1,5 +1,5 @@
 /** Reconciles one claim: binds it to a volume, waits for one, or marks it Lost. */
-import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
+import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { keyOfObject, type PersistentVolume, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';

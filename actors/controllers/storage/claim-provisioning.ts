@@ -1,5 +1,5 @@
 /** Handles a claim that no volume matches, by requesting a volume from the provisioner of its class. */
-import { namesClass, storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
+import { namesClass, storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import { FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { defaultClassOf, waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { PROVISIONER, SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';

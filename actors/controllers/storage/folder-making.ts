@@ -2,7 +2,7 @@
  * Provisions a claim: the selected node creates a directory, which becomes the claim's volume. Every step is
  * idempotent.
  */
-import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
+import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { keyOfObject, type KubeObject, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';

@@ -3,7 +3,7 @@
  * https://kubernetes.io/docs/concepts/storage/persistent-volumes/. It neither creates nor deletes storage. Provisioners
  * do that, in response to annotations and phases.
  */
-import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
+import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import { isDefaultClass, waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { PROVISIONED_BY } from '../../../schemas/kinds/storage/volume-annotations.js';
 import {

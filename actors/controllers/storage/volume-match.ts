@@ -1,5 +1,5 @@
 /** Finds the volumes that match a claim, and the best among them. Pure. */
-import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
+import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import { matchesSelector } from '../../../schemas/meta/label-selector.js';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { compareQuantities } from '../../../schemas/meta/quantity.js';

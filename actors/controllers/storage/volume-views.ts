@@ -1,5 +1,5 @@
 /** The volume binder's views. They hold complete volumes, claims and StorageClasses, because most fields matter. */
-import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
+import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import {
   keyOf,
   type PersistentVolume,

@@ -16,7 +16,7 @@ import { podTemplateHash } from '../../../schemas/kinds/apps/pod-template-hash.j
 import { controllerOf, type Deployment, keyOf, type ObjectKey, type ReplicaSet } from '../../../schemas/meta/object.js';
 import { nextRollout } from './next-rollout.js';
 import { candidatesIn, ownable, ownedBy, ownersOf } from './ownership.js';
-import { isFinished, type PodItem, podsView } from './pod-view.js';
+import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { replicaSetsView } from './replica-set-workload.js';
 import { RolloutWrites } from './rollout-writes.js';
 import { workloadsView } from './workload-view.js';

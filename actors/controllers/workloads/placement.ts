@@ -5,7 +5,7 @@
 import { matchesTerm } from '../../../schemas/meta/node-terms.js';
 import type { PodTemplateSpec } from '../../../schemas/meta/object.js';
 import { isTolerated } from '../../../schemas/meta/tolerations.js';
-import type { NodeItem } from '../nodes/node-view.js';
+import type { NodeItem } from '../node-view.js';
 
 export interface Placement {
   /** A new pod may be created for the node. */

@@ -6,7 +6,7 @@ import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js
 import { isAlreadyExists, isNamespaceTerminating, messageOf, unlessGone } from '../write-errors.js';
 import { derivedAskId, derivedName } from './derived-name.js';
 import { type PodDraft, podOf } from './pod-draft.js';
-import type { PodItem } from './pod-view.js';
+import type { PodItem } from '../pod-view.js';
 import { type PodWords, podWords } from './pod-words.js';
 import { slowStart } from './slow-start.js';
 

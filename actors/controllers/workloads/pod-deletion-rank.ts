@@ -1,6 +1,6 @@
 /** Ranks pods for deletion when a ReplicaSet scales down, in Kubernetes' order. Pure. */
-import type { PodItem } from './pod-view.js';
-import { isActive } from './pod-view.js';
+import type { PodItem } from '../pod-view.js';
+import { isActive } from '../pod-view.js';
 
 const PHASE_ORDER: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 

@@ -3,7 +3,7 @@
  * saturate the control plane.
  */
 import { backOffMs } from '../../../schemas/back-off.js';
-import type { PodItem } from './pod-view.js';
+import type { PodItem } from '../pod-view.js';
 
 const WINDOW_MS = 600_000;
 /** Rejections tolerated without back-off. A node also rejects a pod whose capacity was just taken by another. */

@@ -1,7 +1,7 @@
 /** ReplicaSets: https://kubernetes.io/docs/concepts/workloads/controllers/replicaset/. */
 import type { ReplicaSet } from '../../../schemas/meta/object.js';
 import { briefGatheringMs } from '../gathered-changes.js';
-import { podsView } from './pod-view.js';
+import { podsView } from '../pod-view.js';
 import { decideReplicas, openRelated, type Related } from './replicas.js';
 import type { Workload } from './workload.js';
 import { workloadsView } from './workload-view.js';

@@ -3,7 +3,7 @@ import { conditionOf, removeCondition, setCondition } from '../../../schemas/met
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { ReplicaSet, ReplicationController } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import { isActive, isAvailable, isTerminating } from './pod-view.js';
+import { isActive, isAvailable, isTerminating } from '../pod-view.js';
 import type { Failure, Seen } from './workload.js';
 
 const FAILURE = 'ReplicaFailure';

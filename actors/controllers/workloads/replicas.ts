@@ -3,7 +3,7 @@ import type { ControllerContext } from '../../../runtime/reconcile/controller.js
 import type { View } from '../../../runtime/views/view.js';
 import { controllerOf } from '../../../schemas/meta/object.js';
 import { podsToDelete } from './pod-deletion-rank.js';
-import { isActive, nextAvailableMs, type PodItem, podsView } from './pod-view.js';
+import { isActive, nextAvailableMs, type PodItem, podsView } from '../pod-view.js';
 import { refusalWaitMs } from './refusal-back-off.js';
 import { type ReplicaOwner, replicaStatus } from './replica-status.js';
 import type { Failure, Seen, Step } from './workload.js';

@@ -4,7 +4,7 @@
  */
 import type { ReplicationController } from '../../../schemas/meta/object.js';
 import { briefGatheringMs } from '../gathered-changes.js';
-import { podsView } from './pod-view.js';
+import { podsView } from '../pod-view.js';
 import { decideReplicas, openRelated, type Related } from './replicas.js';
 import type { Workload } from './workload.js';
 import { workloadsView } from './workload-view.js';

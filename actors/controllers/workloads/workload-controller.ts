@@ -19,7 +19,7 @@ import { messageOf } from '../write-errors.js';
 import { writeObjects } from './object-write.js';
 import { type Ownable, ownedBy, ownersOf } from './ownership.js';
 import { type Look, PodControl } from './pod-control.js';
-import { type PodItem, podsView } from './pod-view.js';
+import { type PodItem, podsView } from '../pod-view.js';
 import type { Told } from './pod-words.js';
 import type { Failure, Gather, Step, Workload } from './workload.js';
 

@@ -11,7 +11,7 @@ import type { ObjectWrite } from './object-write.js';
 import type { Ownable } from './ownership.js';
 import type { PodDraft } from './pod-draft.js';
 import type { PodWords, Told } from './pod-words.js';
-import type { PodItem } from './pod-view.js';
+import type { PodItem } from '../pod-view.js';
 
 /** `O` is the owner kind, `M` the additional data gathered for `decide`, and `P` the projection of a pod. */
 export interface Workload<O extends KubeObject, M extends object = object, P extends PodItem = PodItem> {

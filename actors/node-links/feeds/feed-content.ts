@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ChangeEvent } from '../../../runtime/views/change.js';
 import type { ResourceCache, ResourceCaches } from '../../../runtime/views/resource-cache.js';
-import { customResourceDefinition } from '../../../schemas/kinds/extensions/custom-resource-definition.js';
+import { customResourceDefinition } from '../../../schemas/custom/custom-resource-definition.js';
 import type { FeedDifference, FeedSnapshot, NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
 import { FeedPosition } from './feed-position.js';
 import { pagesOf } from './feed-pages.js';

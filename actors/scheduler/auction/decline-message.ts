@@ -1,5 +1,6 @@
 /** Formats kube-scheduler's message for an unschedulable pod. */
 import type { Decline } from '../../../schemas/messages/auction.js';
+import { histogram } from '../facts/reason-histogram.js';
 
 const NO_NODES = 'no nodes available to schedule pods';
 
@@ -12,15 +13,6 @@ export function mergeDeclines(declines: readonly Decline[]): Decline {
     for (const reason in decline.reasons) reasons[reason] = (reasons[reason] ?? 0) + (decline.reasons[reason] ?? 0);
   }
   return { nodes, reasons, hopeless };
-}
-
-/** Formats reasons with their node counts, sorted as in Kubernetes: `1 Insufficient memory, 3 Insufficient cpu`. */
-export function histogram(reasons: Readonly<Record<string, number>>): string {
-  const counted = Object.entries(reasons).filter(([, nodes]) => nodes > 0);
-  return counted
-    .map(([reason, nodes]) => `${nodes} ${reason}`)
-    .sort((a, b) => (a < b ? -1 : 1))
-    .join(', ');
 }
 
 /**

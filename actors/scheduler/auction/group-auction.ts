@@ -3,7 +3,7 @@ import type { Decline } from '../../../schemas/messages/auction.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { BoundPod, UnboundPod } from '../facts/scheduling-views.js';
 import type { PendingPods } from '../queue/pending-pods.js';
-import type { PodGroup } from '../queue/pod-group.js';
+import type { PodGroup } from '../facts/pod-group.js';
 import { ANY_CAUSE, wakeCausesOf } from '../queue/wake-causes.js';
 import type { ClusterState } from '../topology/cluster-state.js';
 import type { Placement } from './awards.js';

@@ -1,6 +1,6 @@
 /** Status messages for a pod group that cannot be scheduled. */
 import type { Decline } from '../../../schemas/messages/auction.js';
-import type { PodGroup } from '../queue/pod-group.js';
+import type { PodGroup } from '../facts/pod-group.js';
 import { declineMessage } from './decline-message.js';
 
 export const groupIncompleteMessage = ({ key, min }: PodGroup, pods: number): string =>

@@ -25,7 +25,7 @@ import { explainBid } from '../explaining/explain-bid.js';
 import { Ledger } from './ledger.js';
 import { type NodeFacts, nodeFactsView } from '../facts/node-facts.js';
 import { place } from './place.js';
-import { Nominations, nominatedPodsView } from '../preemption/nominations.js';
+import { Nominations, nominatedPodsView } from '../queue/nominations.js';
 import { VictimSearches } from '../preemption/victim-searches.js';
 import { type CompiledProfile, compiledDefault, compiledProfile } from '../profiles/compiled-profile.js';
 import { podImages } from '../scores/image-locality.js';

@@ -5,7 +5,7 @@ import { parseTime } from '../../../schemas/meta/time.js';
 import type { PodIdentity, PodRequest } from '../../../schemas/messages/auction.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
-import { GROUP_LABEL, type PodGroup, podGroupOf } from '../queue/pod-group.js';
+import { GROUP_LABEL, type PodGroup, podGroupOf } from './pod-group.js';
 import { asItCounts } from './counted-pod.js';
 import { podIdentityOf } from './pod-identity.js';
 import { DEFAULT_SCHEDULER, podRequestOf } from './pod-request.js';

@@ -8,11 +8,11 @@ import type { PodDisruptionBudget } from '../../../schemas/meta/object.js';
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
 import { type BoundPod, boundPodsView, type UnboundPod } from '../facts/scheduling-views.js';
-import { histogram } from '../auction/decline-message.js';
+import { histogram } from '../facts/reason-histogram.js';
 import { budgetsView } from './budgets.js';
 import { Evictions } from './evictions.js';
 import { cheapest, outcomesOf } from './merge-victims.js';
-import { setNominatedNode, type NominatedPod, nominatedPodsView } from './nominations.js';
+import { setNominatedNode, type NominatedPod, nominatedPodsView } from '../queue/nominations.js';
 import { NO_VICTIMS, NOT_HELPFUL } from './offer-victims.js';
 
 export type VictimsAnswer = Extract<VictimsBid, { kind: 'victims' }>;

@@ -11,7 +11,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
 import { type BackOff, backoffMs } from './back-off.js';
-import type { PodGroup } from './pod-group.js';
+import type { PodGroup } from '../facts/pod-group.js';
 import { cause } from './wake-causes.js';
 
 /**

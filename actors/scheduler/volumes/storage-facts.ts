@@ -1,5 +1,5 @@
 /** The auctioneer's views of claims, volumes, storage classes and CSI objects, reduced to what affects scheduling. */
-import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
+import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import { FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { BIND_COMPLETED, SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import type { NodeTerm } from '../../../schemas/messages/auction.js';

@@ -5,7 +5,7 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { Placement } from '../auction/awards.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
-import { setNominatedNode } from '../preemption/nominations.js';
+import { setNominatedNode } from '../queue/nominations.js';
 import type { PendingPods } from '../queue/pending-pods.js';
 import { cause } from '../queue/wake-causes.js';
 import type { ClaimFacts, VolumeFacts } from './storage-facts.js';

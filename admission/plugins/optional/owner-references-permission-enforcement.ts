@@ -11,7 +11,7 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
 import type { Rights } from '../../permissions/process-rights.js';
-import { placeOf } from '../../webhooks/write-names.js';
+import { placeOf } from '../../matching/write-names.js';
 import { refusedName } from '../../../runtime/writes/refused-name.js';
 
 type Owner = NonNullable<KubeObject['metadata']['ownerReferences']>[number];

@@ -1,7 +1,8 @@
 /** Defines `troupe doctor`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { folderName, jsonOnly } from '../../flags/shared-flags.js';
+import { jsonOnly } from '../../flags/shared-flags.js';
+import { folderName } from '../../../server/flags/shared-flags.js';
 
 export function addDoctor(program: Command): void {
   program

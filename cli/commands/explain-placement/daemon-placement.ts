@@ -1,8 +1,8 @@
 /** Determines for each node whether a DaemonSet has a pod there, and if not, why. */
 import { daemonTemplate } from '../../../actors/controllers/workloads/daemon-set/daemon-pod.js';
 import { type Place, placesOf } from '../../../actors/controllers/workloads/daemon-set/daemon-places.js';
-import { type PodItem, podsView } from '../../../actors/controllers/workloads/pod-view.js';
-import { type NodeItem, nodesView } from '../../../actors/controllers/nodes/node-view.js';
+import { type PodItem, podsView } from '../../../actors/controllers/pod-view.js';
+import { type NodeItem, nodesView } from '../../../actors/controllers/node-view.js';
 import type { Hurdle, Obstacle } from '../../../schemas/messages/placement.js';
 import { labelHurdles, otherThan, taintHurdles } from '../../../schemas/meta/node-hurdles.js';
 import { controllerOf, type DaemonSet, keyOfObject, type Node, type Pod } from '../../../schemas/meta/object.js';

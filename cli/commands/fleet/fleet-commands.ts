@@ -4,9 +4,10 @@ import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { examples } from '../../../server/process/command-line.js';
-import { addEncryptionFlag } from '../../flags/encryption-flag.js';
+import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
-import { folderName, jsonOnly, upTo, withCertificateYears } from '../../flags/shared-flags.js';
+import { jsonOnly } from '../../flags/shared-flags.js';
+import { folderName, upTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 
 const dataFolder = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
@@ -45,7 +46,7 @@ export function addFleet(program: Command): void {
     .option('--node <name>', 'Control-plane node whose address changed (default: this machine)')
     .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
     .action(async (address, options) =>
-      (await import('../../../fleet/address/change-address.js')).changeAddress(address, options),
+      (await import('../../../fleet/recovery/change-address.js')).changeAddress(address, options),
     );
   addMachines(program);
   addSettings(program);
@@ -58,7 +59,7 @@ export function addFleet(program: Command): void {
     )
     .option('--yes', 'Do not ask for confirmation', false)
     .option('--address <address>', "This machine's new IP address, if it has changed", ipAddress)
-    .action(async (options) => (await import('../../../fleet/store/recover-store.js')).recoverStore(options));
+    .action(async (options) => (await import('../../../fleet/recovery/recover-store.js')).recoverStore(options));
 }
 
 function addSettings(program: Command): void {
@@ -102,7 +103,7 @@ function addUpgrade(program: Command): void {
     .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
     .action(async (step, options) => {
-      if (step === 'status') return (await import('../../../fleet/upgrade/finish-upgrade.js')).upgradeStatus(options);
+      if (step === 'status') return (await import('./upgrade-status.js')).upgradeStatus(options);
       if (step === 'finish') return (await import('../../../fleet/upgrade/finish-upgrade.js')).finishUpgrade(options);
       return (await import('../../../fleet/upgrade/upgrade.js')).upgrade(step === 'back', options);
     });

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
-import { folderName } from '../../flags/shared-flags.js';
+import { folderName } from '../../../server/flags/shared-flags.js';
 
 export function addKeeper(program: Command): void {
   program

@@ -1,29 +1,19 @@
 /** `troupe machines`: lists, replaces and removes machines, and creates join tokens. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { SystemRandom } from '../../../runtime/process/random.js';
-import { type MachineRecord, machineSecretName } from '../../../schemas/fleet/machine-record.js';
-import { CONTROL_MACHINES_MAX, hasKeepers, isSameMachine, ownControl } from '../../../schemas/fleet/machines.js';
+import type { MachineRecord } from '../../../schemas/fleet/machine-record.js';
+import { CONTROL_MACHINES_MAX } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { ClusterClient } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
 import { columnsOf } from '../../output/table.js';
 import { hashCaKey } from '../../../fleet/state/fleet-ca.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { createJoinToken, type TokenOptions } from '../../../fleet/join/join-tokens.js';
-import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
-import {
-  type ControlPlaneMembers,
-  findRemoveBlocker,
-  findReplaceBlocker,
-} from '../../../fleet/maintenance/quorum-rules.js';
-
-export interface MachinesOptions {
-  readonly fleet: string;
-  readonly kubeconfig?: string;
-  readonly output?: string;
-}
+import { findRemoveBlocker, findReplaceBlocker } from '../../../fleet/maintenance/quorum-rules.js';
+import { type MachinesOptions, getMachine, withCluster } from '../../../fleet/state/cluster-access.js';
+import { readControlPlane } from '../../../fleet/maintenance/control-plane-members.js';
 
 export async function listMachines(options: MachinesOptions): Promise<void> {
   const lines = await withCluster(options, async (records, client) => {
@@ -82,13 +72,6 @@ export async function replaceMachine(name: string, options: MachinesOptions): Pr
   );
 }
 
-/** Throws one line if the machine does not exist. */
-export async function getMachine(name: string, records: FleetRecords): Promise<MachineRecord> {
-  const machine = await records.read<MachineRecord>(machineSecretName(name));
-  if (machine) return machine.value;
-  throw new Error(`machine ${name} not found: \`${commandLine('machines')}\` lists the cluster's machines`);
-}
-
 /** Revokes the machine's credentials. Its pods are replaced on other nodes. */
 export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
   await withCluster(options, async (records) => {
@@ -100,37 +83,4 @@ export async function removeMachine(name: string, options: MachinesOptions): Pro
   process.stdout.write(
     `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up; a control-plane node holds the cluster's keys until then.\n`,
   );
-}
-
-/**
- * Reads the control plane's members from the cluster's records. Throws if there are three and this machine is not one
- * of them, because it then cannot query the failover managers.
- */
-export async function readControlPlane(records: FleetRecords, options: MachinesOptions): Promise<ControlPlaneMembers> {
-  const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
-  const names = machines.map(({ name }) => name);
-  if (names.length < CONTROL_MACHINES_MAX) return { names, hasFailover: false };
-  const folder = new FleetDirectory(options.fleet);
-  const fleet = folder.exists ? folder.read() : undefined;
-  const own = fleet && ownControl(fleet);
-  if (!own || !machines.some((one) => isSameMachine(own, one)))
-    throw new Error(`this command must run on a control-plane node: use one of ${names.join(', ')}`);
-  return { names, hasFailover: hasKeepers(fleet) };
-}
-
-export async function withCluster<T>(
-  { fleet, kubeconfig }: MachinesOptions,
-  work: (records: FleetRecords, client: ClusterClient) => Promise<T>,
-): Promise<T> {
-  const folder = new FleetDirectory(fleet);
-  const lostAddress = kubeconfig === undefined && folder.exists ? describeLostAddress(folder.read()) : undefined;
-  if (lostAddress !== undefined) throw new Error(lostAddress);
-  const own = folder.kubeconfig;
-  const chosen = kubeconfig ?? (existsSync(own) ? own : undefined);
-  const client = await ClusterClient.connect(chosen === undefined ? {} : { kubeconfig: chosen });
-  try {
-    return await work(new FleetRecords(client), client);
-  } finally {
-    client.close();
-  }
 }

@@ -2,44 +2,11 @@
 import { ownControl } from '../../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { excludedFlags, flagAliases, settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import { columnsOf } from '../../output/table.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
-import type { MachinesOptions } from './machines.js';
-import { fetchStatus, SettingsNotServedError, type SettingsStatus } from '../../../fleet/settings/settings-client.js';
-
-export interface NodeState {
-  readonly name: string;
-  readonly address: string;
-  /** Absent if the node did not respond. */
-  readonly status?: SettingsStatus;
-  readonly error?: string;
-  /** The node runs a release without fleet settings. */
-  readonly isOutdated?: boolean;
-}
-
-/** The state of each control-plane node, this one first. Throws on a worker. */
-export function nodeStates(folder: FleetDirectory): Promise<readonly NodeState[]> {
-  const fleet = folder.read();
-  const own = ownControl(fleet);
-  if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
-  const states = [own, ...fleet.controlMachines.filter((one) => one !== own)].map(({ name, address }) =>
-    fetchStatus(folder, address).then(
-      (status): NodeState => ({ name, address, status }),
-      (error: Error) => ({ name, address, error: error.message, isOutdated: error instanceof SettingsNotServedError }),
-    ),
-  );
-  return Promise.all(states);
-}
-
-/** Resolves a name such as `dns`, `--dns` or an alias to its flag. Throws one line if it is not a setting. */
-export function resolveSettingName(name: string): string {
-  const typed = `--${name.replace(/^--/, '')}`;
-  const flag = flagAliases[typed] ?? typed;
-  if (settingCatalog().has(flag)) return flag;
-  const reason = excludedFlags[flag] ?? `\`${commandLine('settings', ['set', '--help'])}\` lists them`;
-  throw new Error(`${typed} is not a setting: ${reason}`);
-}
+import type { MachinesOptions } from '../../../fleet/state/cluster-access.js';
+import { type NodeState, nodeStates } from '../../../fleet/settings/node-states.js';
+import { resolveSettingName } from '../../../fleet/settings/setting-flags.js';
 
 /** Never prints file contents, which may be secret. On a worker, prints that machine's settings. */
 export async function listSettings(options: MachinesOptions): Promise<void> {

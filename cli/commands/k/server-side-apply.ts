@@ -5,7 +5,7 @@ import { type ManagedEntry, textOfManaged } from '../../../schemas/apply/managed
 import { merged } from '../../../schemas/apply/merge.js';
 import { withoutFields } from '../../../schemas/apply/remove-fields.js';
 import { UNKNOWN_VALUE } from '../../../schemas/custom/ownership.js';
-import { kindByGvk } from '../../../schemas/kinds/registry.js';
+import { kindByGvk } from '../../../schemas/kind-registry.js';
 import { ask } from '../../../schemas/limits.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { ServerError } from '../../../client/cluster-client.js';

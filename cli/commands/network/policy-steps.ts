@@ -1,6 +1,6 @@
 /** The NetworkPolicy steps of a trace: egress from the client to each endpoint, and ingress at each endpoint. Pure. */
 import { gatewayOf } from '../../../node-agent/network/pod-range.js';
-import { parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { End } from '../../../networking/services/chosen-ends.js';
 import { policyPod } from '../../../networking/policies/pod-sets.js';

@@ -2,7 +2,7 @@
  * Evaluates NetworkPolicies for one connection, rule by rule. Each rule is compiled exactly as nodes compile it, so the
  * result matches theirs. Pure.
  */
-import { parseIp } from '../../../schemas/meta/ip-address.js';
+import { parseIp } from '../../../schemas/go/ip-address.js';
 import { type Labels, matchesSelector } from '../../../schemas/meta/label-selector.js';
 import { type NetworkPolicy, type Passage, passagesOf } from '../../../networking/policies/passages.js';
 import { elementsOf, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';

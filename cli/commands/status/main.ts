@@ -6,10 +6,10 @@ import { FLEET_FILE, hasKeepers, ownControl } from '../../../schemas/fleet/machi
 import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
-import { hostIn } from '../../../fleet/supervisor/server-files.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
+import { hostIn } from '../../../fleet/state/url-host.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
 
 const answerDeadlineMs = 3_000;

@@ -2,8 +2,8 @@
  * The flags that cannot change while a cluster runs, so that a second `troupe up` can report which of its flags are
  * ignored. Pure.
  */
-import { accessFlagsIn } from '../../../server/api/access-flags.js';
-import { edgeFlagsByName } from '../../flags/edge-flags.js';
+import { accessFlagsIn } from '../../../server/auth/access-options.js';
+import { edgeFlagsByName } from '../../../server/flags/edge-flags.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import type { RunFile } from '../../../server/process/run-file.js';
 import type { UpOptions } from './up.js';

@@ -1,11 +1,11 @@
 /** `troupe up`: runs a single-node cluster in the foreground. */
 import path from 'node:path';
-import type { AccessFlags } from '../../../server/api/access-flags.js';
+import type { AccessFlags } from '../../../server/auth/access-options.js';
 import { apiPortsOf } from '../../../server/api/api-ports.js';
 import type { AuthorizationMode } from '../../../server/auth/authorization.js';
 import { chooseMachine, type MachineChoice } from '../../../server/node/choose-machine.js';
-import { type BalancerPoolFlag, balancerPoolIn } from '../../flags/balancer-pool-flag.js';
-import { type NodeGraceFlag, nodeGraceIn } from '../../flags/node-grace-flag.js';
+import { type BalancerPoolFlag, balancerPoolIn } from '../../../server/flags/balancer-pool-flag.js';
+import { type NodeGraceFlag, nodeGraceIn } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
 import { makeDataFolder } from '../../../server/node/data-folder.js';
 import { startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';

@@ -1,7 +1,7 @@
 /** Validates a user's `extra` fields for constrained impersonation. */
-import { quoted } from '../../../schemas/meta/field-errors.js';
 import { dns1123Subdomain, regexMessage } from '../../../schemas/meta/names.js';
 import type { User } from '../user.js';
+import { quoted } from '../../../schemas/go/quote.js';
 
 const PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const isPath = new RegExp(`^${PATH}$`);

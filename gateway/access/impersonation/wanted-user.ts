@@ -1,9 +1,9 @@
 /** Parses the impersonation headers of a request (`kubectl --as`). */
 import { BadRequestError } from '../../../schemas/errors.js';
-import { quoted } from '../../../schemas/meta/field-errors.js';
 import { type ApiRequest, headerOf, type RequestHeaders } from '../../api-request.js';
 import { unescaped } from '../naming-headers.js';
 import type { User } from '../user.js';
+import { quoted } from '../../../schemas/go/quote.js';
 
 const EXTRA = 'impersonate-extra-';
 

@@ -2,8 +2,8 @@
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import { hasRight, type SingleRight, singleRights } from '../../../schemas/kinds/access/single-right.js';
 import { access as limits } from '../../../schemas/limits.js';
-import { quoted } from '../../../schemas/meta/field-errors.js';
 import type { User } from '../user.js';
+import { quoted } from '../../../schemas/go/quote.js';
 import { type CompiledRights, joined } from './compiled-rights.js';
 
 /** The rules of cluster-admin. */

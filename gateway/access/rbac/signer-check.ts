@@ -6,8 +6,8 @@ import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { certificateSigningRequest } from '../../../schemas/kinds/access/certificate-signing-request.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
-import { quoted } from '../../../schemas/meta/field-errors.js';
 import type { Authorizer } from '../authorizer.js';
+import { quoted } from '../../../schemas/go/quote.js';
 
 const { type, group, plural } = certificateSigningRequest;
 /** The required verb for each subresource. */

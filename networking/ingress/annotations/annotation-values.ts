@@ -1,5 +1,5 @@
 /** Parses the annotations of one Ingress as ingress-nginx does. An invalid value is recorded and treated as absent. */
-import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { encodeNonAscii } from '../../proxy/canonical-path.js';
 import { isFieldName, isLine, isToken } from '../../proxy/edge-texts.js';
 import { readTemplate } from './template-variables.js';

@@ -1,5 +1,5 @@
 /** Measures a container's working set: the memory that cannot be reclaimed. */
-import { CgroupUsage } from '../../kubelet-api/cgroup-usage.js';
+import { CgroupUsage } from '../../cgroups/cgroup-usage.js';
 import type { Engine } from './engine.js';
 import { engineStats } from './stats.js';
 

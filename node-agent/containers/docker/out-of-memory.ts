@@ -5,8 +5,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
-import { valuesOf } from '../../kubelet-api/cgroup-files.js';
-import { containerFolder } from '../../kubelet-api/cgroup-paths.js';
+import { valuesOf } from '../../cgroups/cgroup-files.js';
+import { containerFolder } from '../../cgroups/cgroup-paths.js';
 import type { Engine } from './engine.js';
 import type { Stopper } from './stopper.js';
 

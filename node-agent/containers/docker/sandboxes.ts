@@ -12,7 +12,7 @@ import { type Labels, labels, type Owner, podOf, sandboxNameOf } from './identit
 import { DEFAULT_NETWORK, ensureNetwork } from './network.js';
 import { lowestOomScoreAdj } from './oom-score.js';
 import { ensurePauseImage, PAUSE_IMAGE } from './pause-image.js';
-import { isLeftToUs } from './pod-cgroup.js';
+import { isLeftToUs } from '../../cgroups/pod-cgroup.js';
 import { removeForcibly } from './remove.js';
 import { sandboxOptions } from './sandbox-options.js';
 

@@ -3,7 +3,7 @@
  * VM. Pure.
  */
 import type { ContainerStats } from 'dockerode';
-import type { DiskTraffic, MemoryDetails, NetworkTraffic, PacketCounts, Usage } from '../../kubelet-api/usage.js';
+import type { DiskTraffic, MemoryDetails, NetworkTraffic, PacketCounts, Usage } from '../../cgroups/usage.js';
 
 export interface EngineStats {
   readonly usage: Usage;

@@ -3,7 +3,7 @@ import { REQUEST_LINE } from '../requests/request-line.js';
 import type { EdgePlace } from './compile-table.js';
 import { clientFormat } from './frontend-lines.js';
 import { DEFAULT_HEADER_BYTES, DEFAULT_HEADERS } from './proxy-settings.js';
-import { PIPE_NUMBER } from './request-pipe.js';
+import { PIPE_NUMBER } from '../requests/request-pipe.js';
 
 /** Files are named from their own folder, as the path of a socket may have no more than 107 characters. */
 const WORKER_SOCKET = 'worker.sock';

@@ -6,7 +6,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { CONFIG_FILE } from './proxy-files.js';
 import { ProxySockets } from './proxy-sockets.js';
-import { openForWriter } from './request-pipe.js';
+import { openForWriter } from '../requests/request-pipe.js';
 
 const START_DEADLINE_MS = 30_000;
 const POLL_MS = 50;

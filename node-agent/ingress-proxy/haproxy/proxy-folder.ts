@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { linkSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { CONFIG_FILE } from './proxy-files.js';
-import { PIPE_FILE } from './request-pipe.js';
+import { PIPE_FILE } from '../requests/request-pipe.js';
 
 /** What the running one does: the mark of its texts. */
 const APPLIED_FILE = 'applied';

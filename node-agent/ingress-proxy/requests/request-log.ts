@@ -1,6 +1,6 @@
 /** What becomes of the edge's access log: it is counted, and kept in a file. */
 import { open } from 'node:fs/promises';
-import { RequestPipe } from '../haproxy/request-pipe.js';
+import { RequestPipe } from './request-pipe.js';
 import { RequestCounts } from './request-counts.js';
 
 /** Where the log is kept. It takes whole lines, and no more than a disk can hold. */

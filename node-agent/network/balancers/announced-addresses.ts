@@ -7,7 +7,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
-import { containsIp, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { containsIp, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { HeardFeed } from '../../feeds/heard-feed.js';
 import type { HeardFeeds } from '../../feeds/heard-feeds.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';

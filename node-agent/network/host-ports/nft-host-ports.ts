@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import { ipRangeText } from '../../../schemas/meta/ip-address.js';
+import { ipRangeText } from '../../../schemas/go/ip-address.js';
 import type { PortMapping } from '../../containers/container-runtime.js';
 import type { HostPorts, OpenPorts } from '../../containers/host-ports.js';
 import { runProgram } from '../machine-program.js';

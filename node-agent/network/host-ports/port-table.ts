@@ -1,5 +1,5 @@
 /** The table of nftables that leads from ports of the machine to its pods. A machine has few, so each is a rule. Pure. */
-import { ipText, parseIp } from '../../../schemas/meta/ip-address.js';
+import { ipText, parseIp } from '../../../schemas/go/ip-address.js';
 import type { PortMapping } from '../../containers/container-runtime.js';
 import type { OpenPorts } from '../../containers/host-ports.js';
 import { digitOf, ruleFamilies } from '../services/rule-families.js';

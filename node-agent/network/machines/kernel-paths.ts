@@ -1,5 +1,5 @@
 /** Puts the ways to other machines' pods into the kernel, for one family of addresses. Each step rejects where a line was refused, once all others are in force. */
-import type { IpRange } from '../../../schemas/meta/ip-address.js';
+import type { IpRange } from '../../../schemas/go/ip-address.js';
 import { runProgram } from '../machine-program.js';
 import {
   destinationsIn,

@@ -1,5 +1,5 @@
 /** The networks that a machine knows, for an annotation of its Node: pods of the cluster must have other addresses. Pure. */
-import { ipRangeText } from '../../../schemas/meta/ip-address.js';
+import { ipRangeText } from '../../../schemas/go/ip-address.js';
 import { NETWORKS_MAX } from '../../../schemas/addresses/pod-ranges.js';
 import type { MachineRoute } from '../machine-routes.js';
 

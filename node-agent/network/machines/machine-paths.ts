@@ -1,7 +1,7 @@
 /** Keeps the ways to the pods of other machines, for one family of addresses. What an earlier agent has left goes on until this one knows better. */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import { containsIp, type IpRange, ipRangeText, parseIp } from '../../../schemas/meta/ip-address.js';
+import { containsIp, type IpRange, ipRangeText, parseIp } from '../../../schemas/go/ip-address.js';
 import { KernelPaths } from './kernel-paths.js';
 import {
   linkEnd,

@@ -1,6 +1,6 @@
 /** Takes from the machine what leads to its pods and to those of other machines, as one cluster had it. */
 import { hash } from 'node:crypto';
-import { ipRangeText, parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
 import { letInterfacePassNoMore, letPodsPassNoMore } from '../forwarding.js';
 import { runProgram } from '../machine-program.js';

@@ -1,5 +1,5 @@
 /** What the machine's programs `ip` and `bridge` are told of the ways to other machines' pods. Pure. */
-import { type IpFamily, type IpRange, ipRangeText, ipText, sizeOf } from '../../../schemas/meta/ip-address.js';
+import { type IpFamily, type IpRange, ipRangeText, ipText, sizeOf } from '../../../schemas/go/ip-address.js';
 
 export interface Peer {
   /** The addresses of its pods, of one family. */

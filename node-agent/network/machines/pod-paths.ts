@@ -1,7 +1,7 @@
 /** The ways to other machines' pods, for each family of addresses that this machine's pods have. */
 import { networkInterfaces } from 'node:os';
 import type { PodRangeItem } from '../../../schemas/messages/pod-ranges-feed.js';
-import { type IpRange, parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { type IpRange, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { MachinePaths, type MachinePathsOptions } from './machine-paths.js';
 import { type Peer, tunnelDevice } from './peer-lines.js';
 import { Tunnel } from './tunnel.js';

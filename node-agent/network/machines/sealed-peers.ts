@@ -1,5 +1,5 @@
 /** Whom WireGuard leads to, and who passes on what is for machines that no way leads to: two that only dial out reach each other by a control machine. Pure. */
-import { ipRangeText } from '../../../schemas/meta/ip-address.js';
+import { ipRangeText } from '../../../schemas/go/ip-address.js';
 import type { Hop, Peer, Ways } from './peer-lines.js';
 import type { SealedPeers } from './wireguard-peers.js';
 

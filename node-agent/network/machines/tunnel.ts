@@ -1,5 +1,5 @@
 /** This machine's end of the tunnels to all others (VXLAN). One interface carries the pods of both families, and travels by IPv4. */
-import type { IpRange } from '../../../schemas/meta/ip-address.js';
+import type { IpRange } from '../../../schemas/go/ip-address.js';
 import { runProgram } from '../machine-program.js';
 import { macOf, tunnelNumber } from './peer-lines.js';
 

@@ -3,7 +3,7 @@
  * is made by the machine's own program, and never leaves it: it lives as long as the interface does.
  */
 import type { Clock } from '../../../runtime/process/clock.js';
-import type { IpFamily } from '../../../schemas/meta/ip-address.js';
+import type { IpFamily } from '../../../schemas/go/ip-address.js';
 import { letInterfacePass } from '../forwarding.js';
 import { programPath, runProgram } from '../machine-program.js';
 import {

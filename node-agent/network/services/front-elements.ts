@@ -1,5 +1,5 @@
 /** A front → the elements that it has in the maps of the rule table. Pure. */
-import { containsIp, type IpRange, ipRangeText, parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { containsIp, type IpRange, ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Front } from '../../../networking/services/fronts.js';
 import { endText } from './kept-slots.js';
 import type { PickChain } from './pick-chains.js';

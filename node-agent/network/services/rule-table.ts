@@ -2,7 +2,7 @@
  * The table of nftables that leads from fronts to their ends. Its chains know no Service: what a front does stands in flat maps, so that 10,000 of them cost no more rules than
  * one, and a change is a few elements. With IPVS, it leads to that, and refuses and masks as ever. Each family of addresses has the same sets and rules. Pure.
  */
-import { parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import { linkEnd, tunnelEnd } from '../machines/peer-lines.js';
 import { frontOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';

@@ -3,7 +3,7 @@
  * shows all processes, with the versions of those that report one.
  */
 import { type Release, UNSAID_FORMAT } from '../../../schemas/release.js';
-import { hostOf } from '../../shards/host-leases.js';
+import { hostOf } from '../incarnation.js';
 
 export interface StoreUser {
   readonly role: 'host' | 'gateway';

@@ -3,7 +3,7 @@ import { release } from '../../../schemas/release.js';
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
-import { slotsOf } from '../../shards/slots.js';
+import { slotsOf } from '../slots.js';
 import { StoreAwayError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
 import type { StoreLimits } from '../store-limits.js';
 import { type ClusterRecord, readOrCreateClusterRecord, CREATE_CLUSTER, type SlotsOfTypes } from './cluster-record.js';

@@ -1,5 +1,5 @@
 /** Encodes batches for the Redis scripts, and decodes outcomes, log entries and snapshots. */
-import { slotOf } from '../../shards/slots.js';
+import { slotOf } from '../slots.js';
 import {
   type AskRecord,
   type CommitEntry,

@@ -1,8 +1,8 @@
 import { parseAddr } from '../../go/netip.js';
-import { quoted } from '../../meta/field-errors.js';
-import { containsIp, type IpAddress, type IpRange, ipText, parseIpRange } from '../../meta/ip-address.js';
+import { containsIp, type IpAddress, type IpRange, ipText, parseIpRange } from '../../go/ip-address.js';
 import { Failure } from '../values/failure.js';
 import { Extension } from '../values/value.js';
+import { quoted } from '../../go/quote.js';
 import { reading } from './costs.js';
 import type { Cost, Definition } from './overload.js';
 

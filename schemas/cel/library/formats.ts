@@ -1,4 +1,4 @@
-import { formatRuleOf } from '../../custom/formats.js';
+import { formatRuleOf } from '../../formats/formats.js';
 import { requestUriError } from '../../go/url.js';
 import {
   dns1035Label,

@@ -1,4 +1,4 @@
-import { parseDate, parseDateTime, parseSchemaDuration } from '../../custom/time-formats.js';
+import { parseDate, parseDateTime, parseSchemaDuration } from '../../formats/time-formats.js';
 import { illegalBase64At } from '../../go/base64.js';
 import type { Instant } from '../../go/time.js';
 import { Failure } from '../values/failure.js';

@@ -1,8 +1,8 @@
 /** Single values of the wire as JSON has them, by the scalar types of the type table. */
-import { ExactNumber } from '../../openapi/exact-number.js';
+import { ExactNumber } from '../../json/exact-number.js';
 import { parseJson } from '../parse-json.js';
 import type { ScalarType } from '../../openapi/table.js';
-import { JsonSyntaxError } from '../slow-json.js';
+import { JsonSyntaxError } from '../../json/slow-json.js';
 import { formatTime } from '../../meta/time.js';
 import { wire, WireError, type WireReader } from './wire-reader.js';
 

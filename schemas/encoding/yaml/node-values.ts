@@ -1,5 +1,5 @@
 /** The values of nodes in JSON's terms, as Kubernetes' YAML library makes them of a text. */
-import { ExactNumber } from '../../openapi/exact-number.js';
+import { ExactNumber } from '../../json/exact-number.js';
 import { type JsonObject, setOwn } from '../../patch/json-value.js';
 import { AliasBudget } from './alias-budget.js';
 import { floatKey } from './float-key.js';

@@ -1,5 +1,5 @@
 /** YAML as Kubernetes reads it. */
-import type { ParsedText } from '../slow-json.js';
+import type { ParsedText } from '../../json/slow-json.js';
 import { blockNode } from './block-nodes.js';
 import { decodeText } from './decode-text.js';
 import { NodeSource } from './node-source.js';

@@ -1,5 +1,5 @@
 /** What a text without quotes stands for, by the rules of Kubernetes' YAML library: YAML 1.1, but `22:30` and dates stay texts. */
-import { type ExactNumber, wholeNumber } from '../../openapi/exact-number.js';
+import { type ExactNumber, wholeNumber } from '../../json/exact-number.js';
 
 export type PlainValue =
   | { readonly type: 'null'; readonly value: null }

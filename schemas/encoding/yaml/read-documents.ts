@@ -1,6 +1,6 @@
 /** Files with any number of documents, as kubectl reads them: YAML between lines of `---`, or JSON values one after the other. */
 import { parseJson } from '../parse-json.js';
-import { JsonSyntaxError, parseNextValue, type ParsedText } from '../slow-json.js';
+import { JsonSyntaxError, parseNextValue, type ParsedText } from '../../json/slow-json.js';
 import { decodeText } from './decode-text.js';
 import { parseYamlText } from './parse-yaml.js';
 import { yamlError } from './yaml-error.js';

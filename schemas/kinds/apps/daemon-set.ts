@@ -24,7 +24,7 @@ import {
   templateCells,
   templateColumns,
   templateWarnings,
-} from './workload-template.js';
+} from '../pod/workload-template.js';
 
 type DaemonSetInput = DefaultedObject<IDaemonSet>;
 

@@ -21,7 +21,7 @@ import {
   templateCells,
   templateColumns,
   templateWarnings,
-} from './workload-template.js';
+} from '../pod/workload-template.js';
 
 type DeploymentInput = DefaultedObject<IDeployment>;
 

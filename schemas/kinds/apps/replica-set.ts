@@ -18,7 +18,7 @@ import {
   templateCells,
   templateColumns,
   templateWarnings,
-} from './workload-template.js';
+} from '../pod/workload-template.js';
 
 type ReplicaSetInput = DefaultedObject<IReplicaSet>;
 

@@ -6,7 +6,6 @@ import { containsLabels, formatLabels } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
-import { jobNameWarnings } from '../batch/job-warnings.js';
 import type { DefaultedObject, InputObject } from '../input.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative } from '../pod/pod-field-rules.js';
@@ -21,7 +20,8 @@ import {
   TEMPLATE,
   templateColumns,
   templateWarnings,
-} from './workload-template.js';
+  jobNameWarnings,
+} from '../pod/workload-template.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const isEmpty = (labels: object | undefined) => Object.keys(labels ?? {}).length === 0;

@@ -8,13 +8,13 @@ import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label } from '../../meta/names.js';
 import type { DefaultedObject, Input } from '../input.js';
-import { checkClaimSpec } from '../storage/claim-spec.js';
+import { checkClaimSpec } from '../pod/claim-spec.js';
 import { amountOf, checkIntOrPercent, checkNotAboveAll } from '../int-or-percent.js';
 import { checkLabel, checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
 import { checkLasting, checkPodTemplate } from '../pod/pod-validation.js';
 import { judgedFirst } from '../update-order.js';
-import { checkSelector, TEMPLATE } from './workload-template.js';
+import { checkSelector, TEMPLATE } from '../pod/workload-template.js';
 
 type StatefulSetInput = DefaultedObject<IStatefulSet>;
 

@@ -3,7 +3,7 @@ import type { IStatefulSet, IStatefulSetSpec } from 'kubernetes-models/apps/v1';
 import type { IPersistentVolumeClaim } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import type { DefaultedObject, Input, InputObject } from '../input.js';
-import { claimSpecWarnings, defaultClaimSpec } from '../storage/claim-spec.js';
+import { claimSpecWarnings, defaultClaimSpec } from '../pod/claim-spec.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { scaleSubresource } from '../scale.js';
@@ -16,7 +16,7 @@ import {
   containerColumns,
   TEMPLATE,
   templateWarnings,
-} from './workload-template.js';
+} from '../pod/workload-template.js';
 
 type StatefulSetInput = DefaultedObject<IStatefulSet>;
 

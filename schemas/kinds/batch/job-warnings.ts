@@ -1,21 +1,11 @@
 /** Warnings about Jobs and CronJobs. */
 import type { IJobSpec } from 'kubernetes-models/batch/v1';
-import { dns1123Label } from '../../meta/names.js';
 import type { HasMetadata, Input } from '../input.js';
 import type { Path } from '../pod/pod-path.js';
-import { templateWarnings } from '../apps/workload-template.js';
+import { templateWarnings } from '../pod/workload-template.js';
 
 const COMPLETIONS_SOFT_MAX = 100_000;
 const PARALLELISM_SOFT_MAX = 10_000;
-
-/** Warnings about the name of an object whose pods are named after it. */
-export function jobNameWarnings({ metadata: { name } }: HasMetadata): string[] {
-  const messages = dns1123Label(name);
-  if (messages.length === 0) return [];
-  const text =
-    'this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended';
-  return [`metadata.name: ${text}: [${messages.join(' ')}]`];
-}
 
 /** `spec` is the JobSpec at `path` in `object`. An update gets warnings only if it increased the generation. */
 export function jobSpecWarnings(

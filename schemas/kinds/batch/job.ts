@@ -10,10 +10,6 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import type { Input, InputObject, JobInput } from '../input.js';
-import { checkJobSpec, defaultJobSpec } from './job-spec.js';
-import { validateJobStatusUpdate } from './job-status.js';
-import { checkJobTemplateUpdate } from './job-template-update.js';
-import { jobNameWarnings, jobSpecWarnings } from './job-warnings.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';
 import { STATUS_APART } from '../status-apart.js';
@@ -25,7 +21,12 @@ import {
   TEMPLATE,
   templateCells,
   templateColumns,
-} from '../apps/workload-template.js';
+  jobNameWarnings,
+} from '../pod/workload-template.js';
+import { checkJobSpec, defaultJobSpec } from './job-spec.js';
+import { validateJobStatusUpdate } from './job-status.js';
+import { checkJobTemplateUpdate } from './job-template-update.js';
+import { jobSpecWarnings } from './job-warnings.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const CONTROLLER_UID = 'batch.kubernetes.io/controller-uid';

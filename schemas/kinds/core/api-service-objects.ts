@@ -5,7 +5,8 @@
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
 import type { EndpointSlice } from '../networking/endpoint-slice.js';
-import { endpointIp, familyOf, isIp, isLoopback } from '../networking/ip-rules.js';
+import { endpointIp, familyOf, isLoopback } from '../networking/ip-rules.js';
+import { isIp } from '../../go/ip-address.js';
 import type { BootstrapFacts, NewObject } from './bootstrap-objects.js';
 
 const PLACE = { name: 'kubernetes', namespace: 'default' } as const;

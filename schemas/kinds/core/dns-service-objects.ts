@@ -2,7 +2,7 @@
  * The Service kube-system/kube-dns, by which clients find the cluster DNS. Each node answers queries to its address
  * itself.
  */
-import { ipText, parseIp } from '../../meta/ip-address.js';
+import { ipText, parseIp } from '../../go/ip-address.js';
 import type { NewObject } from './bootstrap-objects.js';
 
 const PLACE = { name: 'kube-dns', namespace: 'kube-system' } as const;

@@ -1,7 +1,7 @@
 /** An APIService for each group and version that this server answers itself, as Kubernetes lists them. */
 import { apiVersionOf } from '../../meta/group-version.js';
 import type { NewObject } from '../core/bootstrap-objects.js';
-import type { GroupVersion } from '../registry.js';
+import type { GroupVersion } from '../../kind-registry.js';
 
 /** Kubernetes' own: of the group among groups, and of the version in its group. */
 const PRIORITIES: Readonly<Record<string, readonly [number, number]>> = {

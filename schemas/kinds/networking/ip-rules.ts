@@ -1,6 +1,6 @@
 /** Kubernetes' rules for addresses and ranges in text. Those for a value answer messages; none: it is good. */
-import { quoted } from '../../meta/field-errors.js';
-import { type IpFamily, ipRangeText, ipText, parseIp, parseIpRange } from '../../meta/ip-address.js';
+import { type IpFamily, ipRangeText, ipText, parseIp, parseIpRange } from '../../go/ip-address.js';
+import { quoted } from '../../go/quote.js';
 
 const BAD_IP = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
 const BAD_CIDR = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
@@ -12,12 +12,6 @@ const usualIpv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
 export function isIpv4(text: string): boolean {
   return usualIpv4.test(text);
-}
-
-/** Without leading zeros and without a zone. */
-export function isIp(text: string): boolean {
-  const ip = parseIp(text);
-  return ip !== undefined && ip.notation !== 'leading zeros';
 }
 
 export function familyOf(text: string): IpFamily {

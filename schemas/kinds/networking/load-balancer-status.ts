@@ -1,7 +1,7 @@
 /** Where a load balancer is reached, in the status of a Service or an Ingress. */
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
-import { parseIp } from '../../meta/ip-address.js';
+import { parseIp } from '../../go/ip-address.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Service } from '../../meta/object.js';
 import { ratcheted } from '../ratcheting.js';

@@ -2,7 +2,7 @@
 import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
-import { containsIp, parseIpRange } from '../../meta/ip-address.js';
+import { containsIp, parseIpRange } from '../../go/ip-address.js';
 import { formatLabelSelector, type LabelSelector, validateLabelSelector } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain, portName, portNumber } from '../../meta/names.js';

@@ -2,7 +2,7 @@
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { invalid } from '../../meta/field-errors.js';
-import type { IpFamily } from '../../meta/ip-address.js';
+import type { IpFamily } from '../../go/ip-address.js';
 import { familyOf } from './ip-rules.js';
 import { serviceAddressErrors } from './service-address-rules.js';
 import { hasAddress, isHeadless, NO_ADDRESS, type ServiceSpec } from './service-spec.js';

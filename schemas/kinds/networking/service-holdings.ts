@@ -1,6 +1,6 @@
 /** What a Service holds of the cluster's stock: addresses and ports of the nodes. Each is the name of an object, so that it is never given out twice. */
 import { deepEqual } from '../../meta/deep-equal.js';
-import { ipText, parseIp } from '../../meta/ip-address.js';
+import { ipText, parseIp } from '../../go/ip-address.js';
 import type { Service } from '../../meta/object.js';
 import { familyOf } from './ip-rules.js';
 import { hasAddress, hasNodePorts, needsHealthCheck, NO_ADDRESS, type ServiceSpec } from './service-spec.js';

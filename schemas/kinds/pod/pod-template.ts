@@ -9,7 +9,7 @@ import type { InputObject } from '../input.js';
 import { defaultPodTemplate } from './pod-defaults.js';
 import { Path } from './pod-path.js';
 import { checkPodTemplate } from './pod-validation.js';
-import { containerCells, templateWarnings } from '../apps/workload-template.js';
+import { containerCells, templateWarnings } from './workload-template.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const TEMPLATE = Path.of('template');

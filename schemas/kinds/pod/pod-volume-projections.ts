@@ -10,7 +10,7 @@ import type {
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector, validateLabels } from '../../meta/label-selector.js';
 import type { Input } from '../input.js';
-import { checkClaimSpec } from '../storage/claim-spec.js';
+import { checkClaimSpec } from './claim-spec.js';
 import { checkFileMode, checkLocalPath, checkRequired, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 import { checkDownwardFile, checkKeyToPath } from './pod-volume-local.js';

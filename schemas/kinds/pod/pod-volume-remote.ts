@@ -17,7 +17,7 @@ import type {
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, rangeMessage } from '../../meta/names.js';
 import type { Input } from '../input.js';
-import { checkCsiDriverName } from '../storage/csi-driver-name.js';
+import { checkCsiDriverName } from './csi-driver-name.js';
 import { checkLabel, checkRequired, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 

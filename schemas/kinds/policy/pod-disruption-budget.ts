@@ -9,7 +9,7 @@ import type { PodDisruptionBudget } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkNotNegative, type Errors, NOT_NEGATIVE } from '../pod/pod-field-rules.js';
 import { SPEC, STATUS } from '../pod/pod-path.js';
-import { shownSelector } from '../apps/workload-template.js';
+import { shownSelector } from '../pod/workload-template.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const BUDGET: GoStruct = { MinAvailable: null, Selector: null, MaxUnavailable: null, UnhealthyPodEvictionPolicy: null };

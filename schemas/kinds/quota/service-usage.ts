@@ -1,5 +1,5 @@
 /** What Services and claims of storage take of quotas. */
-import { storageClassOf } from '../storage/claim-spec.js';
+import { storageClassOf } from '../pod/claim-spec.js';
 import type { KubeObject, Service } from '../../meta/object.js';
 import { compareQuantities } from '../../meta/quantity.js';
 import type { Amounts, Usage } from './usage.js';

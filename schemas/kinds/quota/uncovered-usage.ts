@@ -1,5 +1,4 @@
 /** What an administrator lets nobody take without a quota that limits it. Pure. */
-import type { LimitedResource } from './limited-resources.js';
 import { excessOf } from '../../meta/quantity.js';
 import {
   amountsOf,
@@ -55,3 +54,11 @@ export function whyUncovered(
 /** As Go shows a structure. */
 const shown = ({ scopeName, operator, values = [] }: ScopeRequirement): string =>
   `{${scopeName} ${operator} [${values.join(' ')}]}`;
+
+export interface LimitedResource {
+  /** The resource type, spelled as in quotas: `pods`, `deployments.apps`. */
+  readonly type: string;
+  /** Substrings of quota resource names. */
+  readonly matchContains: readonly string[];
+  readonly matchScopes: readonly ScopeRequirement[];
+}

@@ -5,7 +5,7 @@ import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid } from '../../meta/field-errors.js';
 import { compareQuantities } from '../../meta/quantity.js';
 import type { ClaimInput, Input } from '../input.js';
-import { STORAGE_CLASS_ANNOTATION } from './claim-spec.js';
+import { STORAGE_CLASS_ANNOTATION } from '../pod/claim-spec.js';
 import { differencesOf } from '../pod/pod-differences.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';

@@ -6,7 +6,7 @@ import { duplicate, IMMUTABLE, invalid, required } from '../../meta/field-errors
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Input, InputObject } from '../input.js';
-import { checkCsiDriverName } from './csi-driver-name.js';
+import { checkCsiDriverName } from '../pod/csi-driver-name.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import { checkNotNegative, checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';

@@ -4,7 +4,7 @@ import type { FieldError } from '../../errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { DefaultedObject, InputObject } from '../input.js';
-import { shortAccessModes } from './access-modes.js';
+import { shortAccessModes } from '../pod/access-modes.js';
 import { withSources } from './claim-sources.js';
 import {
   checkClaimSpec,
@@ -12,7 +12,7 @@ import {
   defaultClaimSpec,
   STORAGE_CLASS_ANNOTATION,
   storageClassOf,
-} from './claim-spec.js';
+} from '../pod/claim-spec.js';
 import { validateClaimStatus } from './claim-status.js';
 import { validateClaimChange } from './claim-update.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS, wideColumn } from '../define-kind.js';

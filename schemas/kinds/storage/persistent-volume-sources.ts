@@ -3,7 +3,7 @@ import type { IPersistentVolumeSpec, ISecretReference } from 'kubernetes-models/
 import { forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import type { Input } from '../input.js';
-import { checkCsiDriverName } from './csi-driver-name.js';
+import { checkCsiDriverName } from '../pod/csi-driver-name.js';
 import { checkNoBacksteps, checkRequired, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { checkHostPath } from '../pod/pod-volume-local.js';

@@ -3,8 +3,8 @@ import type { IPersistentVolumeSpec, IVolumeNodeAffinity } from 'kubernetes-mode
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { canonicalQuantity, milliOf } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
-import { checkAccessModes } from './access-modes.js';
-import { checkClassName, VOLUME_MODES } from './claim-spec.js';
+import { checkAccessModes } from '../pod/access-modes.js';
+import { checkClassName, VOLUME_MODES } from '../pod/claim-spec.js';
 import { checkVolumeSource, sourceOf } from './persistent-volume-sources.js';
 import { type Errors, NOT_POSITIVE } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';

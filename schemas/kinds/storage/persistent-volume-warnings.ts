@@ -1,7 +1,7 @@
 /** Warnings about PersistentVolumes: what is old, or no longer there. */
 import type { IPersistentVolume } from 'kubernetes-models/v1';
 import type { DefaultedObject } from '../input.js';
-import { STORAGE_CLASS_ANNOTATION } from './claim-spec.js';
+import { STORAGE_CLASS_ANNOTATION } from '../pod/claim-spec.js';
 import { nodeExpressionWarnings } from '../core/node-label-warnings.js';
 import { SPEC } from '../pod/pod-path.js';
 

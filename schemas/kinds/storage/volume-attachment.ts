@@ -11,7 +11,7 @@ import { forbidden, IMMUTABLE, invalid, pushInvalid, required, tooLong } from '.
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain, rangeMessage } from '../../meta/names.js';
 import type { Input, InputObject } from '../input.js';
-import { checkCsiDriverName } from './csi-driver-name.js';
+import { checkCsiDriverName } from '../pod/csi-driver-name.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkInlineVolumeSpec } from './persistent-volume-spec.js';
 import { type Errors, INT32_MAX } from '../pod/pod-field-rules.js';

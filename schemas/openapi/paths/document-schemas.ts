@@ -1,7 +1,7 @@
 /** Converts the type table and its descriptions to OpenAPI schemas, shaped as in Kubernetes' documents. */
 import type { FieldShape, ScalarType, TypeShape } from '../table.js';
-import type { Models } from '../../../tools/openapi/read-models.js';
 import { unionOf } from './unions.js';
+import type { Models } from './models.js';
 
 /** The OpenAPI major version: 2 (Swagger, with `definitions`) or 3 (with `components`). */
 export type Dialect = 2 | 3;

@@ -1,5 +1,5 @@
 /** The OpenAPI paths of a kind: its collection, objects, subresources and deprecated watch paths. */
-import { ANSWERS_DELETED_OBJECT } from '../../kinds/delete-answers.js';
+import { ANSWERS_DELETED_OBJECT } from '../../meta/delete-answers.js';
 import type { Table } from './document-schemas.js';
 import {
   anyType,

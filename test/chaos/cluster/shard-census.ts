@@ -1,9 +1,9 @@
 /** Who owns which shard, as Redis records it, and whose leases live. Looked up without the code that is under test, but for the names of keys. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { hostOf } from '../../../runtime/shards/host-leases.js';
 import { clusterPattern, clusterTag, leaseKey } from '../../../runtime/snapshots/redis/redis-keys.js';
 import { deadlineFor } from '../../harness/deadlines.js';
 import type { RedisServer } from '../../harness/redis-server.js';
+import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import { clusterName } from './chaos-cluster.js';
 
 export interface Census {

@@ -1,6 +1,6 @@
 /** One object in each shard of two types: written to at once, they tell when all of these shards are served. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { slotOf, slotsOf } from '../../../runtime/shards/slots.js';
+import { slotOf, slotsOf } from '../../../runtime/snapshots/slots.js';
 import type { ApiClient } from './api-client.js';
 
 const namespace = 'chaos-beacons';

@@ -13,7 +13,7 @@ import {
   tellPlugin,
   unpublishVolume,
   unstageVolume,
-} from '../../../node-agent/csi/csi-messages.js';
+} from '../../../node-agent/volumes/csi/csi-messages.js';
 import { GrpcServer } from '../../../runtime/grpc/grpc-server.js';
 
 export const DRIVER = 'folders.example.com';

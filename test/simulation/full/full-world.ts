@@ -1,15 +1,15 @@
 /** Several hosts with whole control planes, gateways, machines and one store, over one bus: what a life of them stands on. */
 import { SimulatedNetwork } from '../../../node-agent/containers/simulated-network.js';
-import { controllerType, slotsOf } from '../../../runtime/shards/slots.js';
-import { hostOf } from '../../../runtime/shards/host-leases.js';
+import { controllerType, slotsOf } from '../../../runtime/snapshots/slots.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
-import { storedKinds } from '../../../schemas/kinds/registry.js';
+import { storedKinds } from '../../../schemas/kind-registry.js';
 import { actorTypes } from '../../../server/wiring/cluster-parts.js';
 import type { Phase } from '../hosts/host-faults.js';
 import { StoreServer } from '../hosts/store-server.js';
 import { FaultyBus } from '../world/faulty-bus.js';
 import type { Life } from '../world/life.js';
 import type { World } from '../world/world.js';
+import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import { FullAudit } from './full-audit.js';
 import { FullFaults } from './full-faults.js';
 import { FullGateway } from './full-gateway.js';

@@ -2,10 +2,10 @@
  * Two hosts run one controller at once: the store ends a lease before its time, as when its clock jumps, and the host hears of that only when its own clock says so.
  * Meanwhile pods of a Job end, and that host learns late what becomes of them.
  */
-import { controllerType } from '../../../runtime/shards/slots.js';
-import { hostOf } from '../../../runtime/shards/host-leases.js';
+import { controllerType } from '../../../runtime/snapshots/slots.js';
 import { hosts as limits } from '../../../schemas/limits.js';
 import type { SeededRandom } from '../world/seeded-random.js';
+import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import type { FullUser } from './full-user.js';
 import type { FullWorld } from './full-world.js';
 

@@ -6,7 +6,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { ChangeFeeds } from '../../../runtime/views/change-feeds.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
-import { kindByType } from '../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../schemas/kind-registry.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';

@@ -1,12 +1,12 @@
 /** One life of several hosts from a seed: they share the shards out, a storm of faults comes, and afterwards everything is served where it ranks. */
 import { feed } from '../../../schemas/limits.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
-import { slotOf, slotsOf } from '../../../runtime/shards/slots.js';
-import { hostOf } from '../../../runtime/shards/host-leases.js';
+import { slotOf, slotsOf } from '../../../runtime/snapshots/slots.js';
 import { FaultyBus } from '../world/faulty-bus.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';
+import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import { HostAudit } from './host-audit.js';
 import { HostGateway } from './host-gateway.js';
 import { BUS, HostFaults, hostNameOf, type Phase } from './host-faults.js';

@@ -10,7 +10,7 @@ import type { RunningHost } from '../../../runtime/host/start-host.js';
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { ControllerShard } from '../../../runtime/reconcile/controller-shard.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
-import { kindByType } from '../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../schemas/kind-registry.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
 import type { Life } from '../world/life.js';

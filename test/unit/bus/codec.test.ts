@@ -5,7 +5,7 @@ import { AnswerLostError, AskTimeoutError, NoResponderError } from '../../../bus
 import { decode, encode, MalformedMessageError } from '../../../bus/codec.js';
 import { decodeError, encodeError } from '../../../bus/error-record.js';
 import * as errors from '../../../schemas/errors.js';
-import { ExactNumber } from '../../../schemas/openapi/exact-number.js';
+import { ExactNumber } from '../../../schemas/json/exact-number.js';
 import { fc } from '../../harness/fast-check.js';
 
 const about = { group: 'apps', resource: 'deployments', name: 'web' };

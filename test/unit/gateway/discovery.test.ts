@@ -3,7 +3,7 @@ import { HealthChecks } from '../../../gateway/discovery/health.js';
 import { HealthResults } from '../../../gateway/discovery/health-results.js';
 import { Query } from '../../../gateway/query.js';
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import { kinds } from '../../../schemas/kinds/registry.js';
+import { kinds } from '../../../schemas/kind-registry.js';
 import { startStage } from '../../harness/stage.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
 import { ADMIN } from './fakes.js';

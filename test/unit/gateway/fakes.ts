@@ -8,7 +8,7 @@ import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
 import type { ChangeEvent } from '../../../runtime/views/change.js';
 import type { CacheEntry, ResourceCache } from '../../../runtime/views/resource-cache.js';
-import { kinds } from '../../../schemas/kinds/registry.js';
+import { kinds } from '../../../schemas/kind-registry.js';
 import { type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
 import { ManualClock } from '../../harness/manual-clock.js';
 

@@ -1,6 +1,6 @@
 /** Converts manually managed Endpoints into groups for EndpointSlices. Pure. */
-import type { IpFamily } from '../../../../schemas/meta/ip-address.js';
-import { ipText, parseIp } from '../../../../schemas/meta/ip-address.js';
+import type { IpFamily } from '../../../../schemas/go/ip-address.js';
+import { ipText, parseIp } from '../../../../schemas/go/ip-address.js';
 import type { SliceGroup } from './next-slices.js';
 import type { Endpoint } from './slice-view.js';
 import { type Address, packed, type Port, reachedBy, type Subset } from './subsets.js';

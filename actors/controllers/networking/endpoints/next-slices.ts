@@ -1,6 +1,6 @@
 /** Compares existing EndpointSlices with the desired endpoints and returns the slices to write and delete. Pure. */
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
-import type { IpFamily } from '../../../../schemas/meta/ip-address.js';
+import type { IpFamily } from '../../../../schemas/go/ip-address.js';
 import { type Filled, fillSlices } from './slice-group.js';
 import type { Endpoint } from './slice-view.js';
 import { portsKey, type TargetPort } from './target-ports.js';

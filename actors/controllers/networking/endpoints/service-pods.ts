@@ -5,7 +5,7 @@ import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { containsLabels } from '../../../../schemas/meta/label-selector.js';
 import { keyOfObject, type ObjectKey, type Service } from '../../../../schemas/meta/object.js';
 import { gatheringMs } from '../../gathered-changes.js';
-import { type PodItem, podsView } from '../../workloads/pod-view.js';
+import { type PodItem, podsView } from '../../pod-view.js';
 import { servicesOf, servicesView } from './service-view.js';
 
 /** Whether a pod change affects endpoints. Most do not, such as container status changes or any before it has an IP. */

@@ -2,12 +2,12 @@
  * Computes a Service's endpoints, grouped for EndpointSlices:
  * https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/. Pure.
  */
-import type { IpFamily } from '../../../../schemas/meta/ip-address.js';
-import { ipText, parseIp } from '../../../../schemas/meta/ip-address.js';
+import type { IpFamily } from '../../../../schemas/go/ip-address.js';
+import { ipText, parseIp } from '../../../../schemas/go/ip-address.js';
 import type { Service } from '../../../../schemas/meta/object.js';
 import { familyOf } from '../../../../schemas/kinds/networking/ip-rules.js';
 import type { PodAddress } from '../../workloads/pod-address.js';
-import type { PodItem } from '../../workloads/pod-view.js';
+import type { PodItem } from '../../pod-view.js';
 import type { SliceGroup } from './next-slices.js';
 import { isHeadless } from './service-view.js';
 import type { Endpoint } from './slice-view.js';

@@ -1,6 +1,6 @@
 /** Computes the subsets of a Service's Endpoints object. Pure. */
 import type { Service } from '../../../../schemas/meta/object.js';
-import type { PodItem } from '../../workloads/pod-view.js';
+import type { PodItem } from '../../pod-view.js';
 import { familiesOf, hostnameIn, ipsOf } from './service-slices.js';
 import { isHeadless } from './service-view.js';
 import { packed, type Port, type Reached, type Subset } from './subsets.js';

@@ -4,7 +4,7 @@
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import type { Service } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
-import type { PodItem } from '../../workloads/pod-view.js';
+import type { PodItem } from '../../pod-view.js';
 import { reachedBy, type Subset } from './subsets.js';
 
 const TRIGGER_TIME = 'endpoints.kubernetes.io/last-change-trigger-time';

@@ -4,7 +4,7 @@
  * https://kubernetes.io/docs/concepts/services-networking/topology-aware-routing/. Pure.
  */
 import type { Service } from '../../../../schemas/meta/object.js';
-import type { NodeItem } from '../../nodes/node-view.js';
+import type { NodeItem } from '../../node-view.js';
 import type { SliceGroup } from './next-slices.js';
 import { type Endpoint, identityOf } from './slice-view.js';
 

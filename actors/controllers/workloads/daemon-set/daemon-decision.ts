@@ -1,13 +1,13 @@
 /** Decides a DaemonSet's next actions. Pure. */
 import type { LabelSelector } from '../../../../schemas/meta/label-selector.js';
 import type { ControllerRevision, DaemonSet } from '../../../../schemas/meta/object.js';
-import type { NodeItem } from '../../nodes/node-view.js';
+import type { NodeItem } from '../../node-view.js';
 import { daemonTemplate, HASH, hashOf, isOfToday, revisionLabels } from './daemon-pod.js';
 import { type Place, placesOf, waitingPods } from './daemon-places.js';
 import { nextReplacements, rolloutLimits } from './daemon-rollout.js';
 import { daemonStatus } from './daemon-status.js';
 import { type DaemonRules, type PodChanges, upkeepOf } from './daemon-upkeep.js';
-import { nextAvailableMs, type PodItem } from '../pod-view.js';
+import { nextAvailableMs, type PodItem } from '../../pod-view.js';
 import { daemonSetHistory, type History, historyOf } from '../revision-history.js';
 import { type OwnedRevisions, revisionsView } from '../revisions.js';
 import { type Plan, type Seen, soonest, type Step } from '../workload.js';

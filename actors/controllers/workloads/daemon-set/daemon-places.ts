@@ -1,8 +1,8 @@
 /** Groups a DaemonSet's pods by node, and determines which nodes should run one. Pure. */
 import type { PodTemplateSpec } from '../../../../schemas/meta/object.js';
-import type { NodeItem } from '../../nodes/node-view.js';
+import type { NodeItem } from '../../node-view.js';
 import { type Placement, placementOf } from '../placement.js';
-import { isFinished, type PodItem } from '../pod-view.js';
+import { isFinished, type PodItem } from '../../pod-view.js';
 
 export interface Place extends Placement {
   readonly node: NodeItem;

@@ -1,6 +1,6 @@
 /** The tolerations and labels added to DaemonSet pods, and the check whether a pod is up to date. Pure. */
 import type { DaemonSet, PodTemplateSpec, Toleration } from '../../../../schemas/meta/object.js';
-import type { PodItem } from '../pod-view.js';
+import type { PodItem } from '../../pod-view.js';
 
 /** The label with the hash of a pod's revision. The ControllerRevision has the same label. */
 export const HASH = 'controller-revision-hash';

@@ -5,7 +5,7 @@
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
 import type { Place } from './daemon-places.js';
 import type { DaemonRules, PodChanges } from './daemon-upkeep.js';
-import { isAvailable, type PodItem } from '../pod-view.js';
+import { isAvailable, type PodItem } from '../../pod-view.js';
 import { scaled } from '../rollout-math.js';
 
 export interface RolloutLimits {

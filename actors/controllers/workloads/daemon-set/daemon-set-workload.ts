@@ -4,13 +4,13 @@ import type { ControllerContext } from '../../../../runtime/reconcile/controller
 import type { View, ViewChange } from '../../../../runtime/views/view.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
-import { type NodeItem, nodesView } from '../../nodes/node-view.js';
+import { type NodeItem, nodesView } from '../../node-view.js';
 import { decideDaemons, type DaemonFacts, selectorOf } from './daemon-decision.js';
 import { waitingPods } from './daemon-places.js';
 import { daemonTemplate } from './daemon-pod.js';
 import { FailureBackOff } from '../failure-back-off.js';
 import { type Placement, placementOf } from '../placement.js';
-import { type PodItem, podsView } from '../pod-view.js';
+import { type PodItem, podsView } from '../../pod-view.js';
 import { revisedBy, revisionsOf, revisionsView } from '../revisions.js';
 import type { Gather, Workload } from '../workload.js';
 import { workloadsView } from '../workload-view.js';

@@ -2,7 +2,7 @@
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
 import type { Place } from './daemon-places.js';
 import type { DaemonRules } from './daemon-upkeep.js';
-import { isAvailable } from '../pod-view.js';
+import { isAvailable } from '../../pod-view.js';
 import { shown } from '../replica-status.js';
 
 /** Each node is counted by its oldest pod, so a node that runs both an old and a new pod is not updated yet. */

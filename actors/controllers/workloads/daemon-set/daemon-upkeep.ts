@@ -1,5 +1,5 @@
 /** Finds missing and surplus DaemonSet pods on each node, independently of any rollout. Pure. */
-import { isActive, isAvailable, isFinished, type PodItem } from '../pod-view.js';
+import { isActive, isAvailable, isFinished, type PodItem } from '../../pod-view.js';
 import type { Told } from '../pod-words.js';
 import type { Place } from './daemon-places.js';
 

@@ -4,7 +4,7 @@
  * need no UIDs, because the status lists the completed indexes. Pure.
  */
 import type { Job } from '../../../../schemas/meta/object.js';
-import { isFinished } from '../pod-view.js';
+import { isFinished } from '../../pod-view.js';
 import type { Seen } from '../workload.js';
 import { IndexSet } from './index-set.js';
 import type { JobPod } from './job-pod.js';

@@ -1,6 +1,6 @@
 /** Decides a Job's next actions. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
-import { isActive, isFinished } from '../pod-view.js';
+import { isActive, isFinished } from '../../pod-view.js';
 import { type Plan, type Seen, soonest } from '../workload.js';
 import type { JobSeen } from './job-back-off.js';
 import { booksOf, type Closing, endsOf } from './job-count.js';

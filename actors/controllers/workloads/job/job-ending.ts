@@ -2,7 +2,7 @@
 import type { Job } from '../../../../schemas/meta/object.js';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
-import { isActive } from '../pod-view.js';
+import { isActive } from '../../pod-view.js';
 import type { Seen } from '../workload.js';
 import { type Ends, hasFailed } from './job-count.js';
 import type { JobPod } from './job-pod.js';

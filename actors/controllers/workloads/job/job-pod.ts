@@ -6,7 +6,7 @@ import type { ContainerStatus, Job, Pod, PodSpec, PodTemplateSpec } from '../../
 import { parseTime } from '../../../../schemas/meta/time.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodDraft } from '../pod-draft.js';
-import { isActive, type PodItem, podsViewOf } from '../pod-view.js';
+import { isActive, type PodItem, podsViewOf } from '../../pod-view.js';
 
 /** The finalizer that keeps a pod until it has been counted. */
 export const TRACKING = 'batch.kubernetes.io/job-tracking';

@@ -2,7 +2,7 @@
 import type { Job } from '../../../../schemas/meta/object.js';
 import type { PodDraft } from '../pod-draft.js';
 import { podsToDelete } from '../pod-deletion-rank.js';
-import { isActive, isFinished } from '../pod-view.js';
+import { isActive, isFinished } from '../../pod-view.js';
 import { type Seen, soonest } from '../workload.js';
 import { IndexSet } from './index-set.js';
 import { backOffOverMs, type JobSeen, waitMs } from './job-back-off.js';

@@ -2,7 +2,7 @@
 import { conditionOf, setCondition } from '../../../../schemas/meta/conditions.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
-import { isActive, isFinished } from '../pod-view.js';
+import { isActive, isFinished } from '../../pod-view.js';
 import { shown } from '../replica-status.js';
 import type { Seen } from '../workload.js';
 import type { Books, Ends } from './job-count.js';

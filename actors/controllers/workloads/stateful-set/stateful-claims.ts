@@ -14,7 +14,7 @@ import {
   type Ties,
 } from '../../../../schemas/meta/object.js';
 import type { ObjectWrite } from '../object-write.js';
-import type { PodItem } from '../pod-view.js';
+import type { PodItem } from '../../pod-view.js';
 
 const type = 'persistentvolumeclaims';
 

@@ -3,7 +3,7 @@
  * Pure.
  */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
-import { nextAvailableMs } from '../pod-view.js';
+import { nextAvailableMs } from '../../pod-view.js';
 import {
   BURST_MAX,
   isServing,

@@ -1,6 +1,6 @@
 /** Maps a StatefulSet's pods to ordinals, as desired or surplus, and resolves its revisions. Pure. */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
-import { isAvailable } from '../pod-view.js';
+import { isAvailable } from '../../pod-view.js';
 import { templateOf } from '../revision-data.js';
 import { type History, historyOf, statefulSetHistory } from '../revision-history.js';
 import type { OwnedRevisions } from '../revisions.js';

@@ -2,7 +2,7 @@
 import type { KubeObject, Pod, PodTemplateSpec, StatefulSet } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import type { PodDraft } from '../pod-draft.js';
-import { type PodItem, podsViewOf } from '../pod-view.js';
+import { type PodItem, podsViewOf } from '../../pod-view.js';
 import type { PodWords } from '../pod-words.js';
 import { claimNamesOf } from './stateful-claims.js';
 

@@ -4,7 +4,7 @@ import type { View } from '../../../../runtime/views/view.js';
 import { keyOfObject, type ObjectKey, type StatefulSet, type Ties } from '../../../../schemas/meta/object.js';
 import { objectsView } from '../../object-view.js';
 import { FailureBackOff } from '../failure-back-off.js';
-import { isFinished } from '../pod-view.js';
+import { isFinished } from '../../pod-view.js';
 import { revisionsOf, revisionsView } from '../revisions.js';
 import { decideStateful } from './stateful-decision.js';
 import type { StatefulFacts } from './stateful-members.js';

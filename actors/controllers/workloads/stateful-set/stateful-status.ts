@@ -1,6 +1,6 @@
 /** Computes a StatefulSet's status. Pure. */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
-import { isAvailable } from '../pod-view.js';
+import { isAvailable } from '../../pod-view.js';
 import { shown } from '../replica-status.js';
 import { isRunning, type StatefulSeen, type Versions } from './stateful-members.js';
 import { revisionOf } from './stateful-pod.js';

@@ -2,7 +2,7 @@
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodDraft } from '../pod-draft.js';
-import { isFinished } from '../pod-view.js';
+import { isFinished } from '../../pod-view.js';
 import type { Told } from '../pod-words.js';
 import { foreignClaim, goingClaim, missingClaims, retentionWrites } from './stateful-claims.js';
 import type { Members, StatefulSeen } from './stateful-members.js';

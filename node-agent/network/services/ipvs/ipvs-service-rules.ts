@@ -7,9 +7,9 @@ import type { Front } from '../../../../networking/services/fronts.js';
 import { runProgram } from '../../machine-program.js';
 import { frontKey } from '../front-elements.js';
 import { digitOf } from '../rule-families.js';
-import { SERVERS_FILE } from '../service-driver.js';
 import type { ServiceRules } from '../service-rules.js';
 import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } from './virtual-servers.js';
+import { SERVERS_FILE } from './ipvs-support.js';
 
 export class IpvsServiceRules implements ServiceRules {
   readonly #fronts = new Map<string, Front>();

@@ -2,9 +2,9 @@
 import { access, constants, writeFile } from 'node:fs/promises';
 import { programPath, runProgram } from '../../machine-program.js';
 import { LOCAL_MARK } from '../rule-table.js';
-import { hasIpvs } from '../service-driver.js';
 import type { ServiceRules } from '../service-rules.js';
 import { IpvsServiceRules, loadedServers, removeServers, servedBy } from './ipvs-service-rules.js';
+import { hasIpvs } from './ipvs-support.js';
 
 /** Connections get other addresses as those of nftables do; those whose end has gone, and clients that stay with one that is leaving, are led anew. */
 const SETTINGS = ['conntrack', 'expire_nodest_conn', 'expire_quiescent_template'].map(

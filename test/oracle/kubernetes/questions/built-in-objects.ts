@@ -1,4 +1,4 @@
-import { hiddenKinds, storedKinds } from '../../../../schemas/kinds/registry.js';
+import { hiddenKinds, storedKinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { structureOf } from '../../../../schemas/openapi/structural.js';

@@ -1,16 +1,16 @@
 /** What a storage driver is asked for a pod's volume: handles, places, access modes, mount options, contexts and secrets, and who gives the volume to the pod's group. */
-import { nodeCan } from '../../../../node-agent/csi/csi-messages.js';
-import { type Mounting, publishRequest, stageRequest } from '../../../../node-agent/csi/csi-requests.js';
+import { nodeCan } from '../../../../node-agent/volumes/csi/csi-messages.js';
+import { type Mounting, publishRequest, stageRequest } from '../../../../node-agent/volumes/csi/csi-requests.js';
 import {
   type CsiVolume,
   hasOwnGroup,
   inlineVolume,
   persistentVolume,
   whyNotOfSort,
-} from '../../../../node-agent/csi/csi-volume.js';
-import { MountRecords } from '../../../../node-agent/csi/mount-records.js';
-import { StagedVolumes } from '../../../../node-agent/csi/staged-volumes.js';
-import { volumeContext } from '../../../../node-agent/csi/volume-context.js';
+} from '../../../../node-agent/volumes/csi/csi-volume.js';
+import { MountRecords } from '../../../../node-agent/volumes/csi/mount-records.js';
+import { StagedVolumes } from '../../../../node-agent/volumes/csi/staged-volumes.js';
+import { volumeContext } from '../../../../node-agent/volumes/csi/volume-context.js';
 import { writersOf } from '../../../../node-agent/volumes/fs-group.js';
 import { attachmentName } from '../../../../schemas/kinds/storage/attachments.js';
 import type { CsiDriverSpec, CsiFacts } from '../../../../schemas/messages/csi-volumes.js';

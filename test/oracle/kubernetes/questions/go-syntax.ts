@@ -1,8 +1,8 @@
 /** Values whose syntax Kubernetes leaves to Go's standard library. `../syntax/main.go` gives Go's answers. */
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
 import { declare } from '../../../../schemas/cel/types/declared.js';
-import { formatRuleOf } from '../../../../schemas/custom/formats.js';
-import { parseDateTime, parseSchemaDuration } from '../../../../schemas/custom/time-formats.js';
+import { formatRuleOf } from '../../../../schemas/formats/formats.js';
+import { parseDateTime, parseSchemaDuration } from '../../../../schemas/formats/time-formats.js';
 import { parseDurationNanos } from '../../../../schemas/go/duration.js';
 import { parseDouble, parseInteger, parseUnsigned } from '../../../../schemas/go/numbers.js';
 import { trimSpace } from '../../../../schemas/go/strings.js';

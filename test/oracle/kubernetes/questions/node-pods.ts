@@ -1,7 +1,7 @@
 /** What a node makes of a pod: its share of the machine, and what is told of it. */
 import { conditionsOf } from '../../../../node-agent/pod/pod-conditions.js';
 import { phaseOf } from '../../../../node-agent/pod/pod-phase.js';
-import { cpuQuotaOf, cpuSharesOf } from '../../../../node-agent/containers/cgroup-parent.js';
+import { cpuQuotaOf, cpuSharesOf } from '../../../../node-agent/cgroups/cgroup-parent.js';
 import { podShareOf } from '../../../../schemas/kinds/pod/pod-share.js';
 import type { Condition, Container, ContainerStatus, Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf } from '../mechanism.js';

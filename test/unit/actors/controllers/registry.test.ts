@@ -1,10 +1,10 @@
 import test from 'ava';
 import { controllerShards, controllers } from '../../../../actors/controllers/registry.js';
-import { podsView } from '../../../../actors/controllers/workloads/pod-view.js';
+import { podsView } from '../../../../actors/controllers/pod-view.js';
 import { schedulerActors } from '../../../../actors/scheduler/definitions.js';
 import { type Controller, done } from '../../../../runtime/reconcile/controller.js';
 import { firstRanked, homesOf, podsHome } from '../../../../runtime/shards/ranking.js';
-import { controllerType, slotOf } from '../../../../runtime/shards/slots.js';
+import { controllerType, slotOf } from '../../../../runtime/snapshots/slots.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { authority } from '../../../harness/certificate-request.js';
 import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.js';

@@ -2,7 +2,8 @@
 import test from 'ava';
 import type { EventHandler } from '../../../../bus/bus.js';
 import { nodesSubject } from '../../../../bus/subjects.js';
-import { type FeedSnapshot, runtimeHandlers } from '../../../../schemas/messages/node-link-feeds.js';
+import type { FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
+import { runtimeHandlers } from '../../../../schemas/messages/node-feeds.js';
 import { type LinkStage, startLinkStage } from './link-stage.js';
 
 const names = Array.from({ length: 100 }, (_, i) => `node-${i + 1}`);

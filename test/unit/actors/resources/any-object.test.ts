@@ -3,7 +3,7 @@ import { newObject } from '../../../../actors/resources/creation.js';
 import { replacedObject } from '../../../../actors/resources/update.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
-import { hiddenKinds, storedKinds } from '../../../../schemas/kinds/registry.js';
+import { hiddenKinds, storedKinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { structureOf } from '../../../../schemas/openapi/structural.js';

@@ -6,7 +6,7 @@ import { job } from '../../../../schemas/kinds/batch/job.js';
 import { pod } from '../../../../schemas/kinds/pod/pod.js';
 import { namespace } from '../../../../schemas/kinds/core/namespace.js';
 import { replicaSet } from '../../../../schemas/kinds/apps/replica-set.js';
-import { ExactNumber } from '../../../../schemas/openapi/exact-number.js';
+import { ExactNumber } from '../../../../schemas/json/exact-number.js';
 import type { PropagationPolicy } from '../../../../schemas/messages/resource.js';
 
 function finalizersAfter(kind: KindDefinition, propagationPolicy?: PropagationPolicy, finalizers: string[] = []) {

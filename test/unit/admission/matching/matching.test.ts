@@ -5,7 +5,7 @@ import { isSelected } from '../../../../admission/matching/selected.js';
 import type { AdmissionRequest, Operation } from '../../../../runtime/writes/plug-in.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
-import { hiddenKinds, kinds } from '../../../../schemas/kinds/registry.js';
+import { hiddenKinds, kinds } from '../../../../schemas/kind-registry.js';
 import { startStage } from '../../../harness/stage.js';
 
 const catalog = new KindCatalog(kinds, hiddenKinds);

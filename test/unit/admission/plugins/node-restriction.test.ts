@@ -2,7 +2,7 @@ import test from 'ava';
 import { KnownObjects } from '../../../../runtime/writes/known-objects.js';
 import type { Operation } from '../../../../runtime/writes/plug-in.js';
 import { nodeRestriction } from '../../../../admission/plugins/node-restriction.js';
-import { kinds } from '../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../schemas/kind-registry.js';
 import { aCertificateRequest } from '../../../harness/certificate-request.js';
 import { FakeCache } from '../../gateway/fakes.js';
 

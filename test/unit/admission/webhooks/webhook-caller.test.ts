@@ -6,7 +6,7 @@ import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { PostJson } from '../../../../runtime/webhooks/post-json.js';
 import { StatusError } from '../../../../schemas/errors.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const version = kindByType('configmaps')!;

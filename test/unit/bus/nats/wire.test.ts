@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { Ask } from '../../../../bus/bus.js';
 import { parseAsk, toAskRecord, encodeAsks, decodeEnvelope } from '../../../../bus/nats/wire.js';
-import { ExactNumber } from '../../../../schemas/openapi/exact-number.js';
+import { ExactNumber } from '../../../../schemas/json/exact-number.js';
 
 const received = (message: unknown): unknown => {
   const ask: Ask = { id: 'i', address: 'a', method: 'create', message, budgetMs: 1_000, from: 'user' };

@@ -1,7 +1,8 @@
 import test from 'ava';
 import { fleetPorts } from '../../../../fleet/install/init.js';
-import { availabilityWarning, poolProblems, subnetProblem } from '../../../../fleet/install/shared-addresses.js';
+import { availabilityWarning, subnetProblem } from '../../../../fleet/install/shared-addresses.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
+import { poolProblems } from '../../../../fleet/settings/pool-problems.js';
 
 const plain: Fleet = {
   format: 1,

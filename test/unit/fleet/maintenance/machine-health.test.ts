@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { fleetPorts } from '../../../../fleet/install/init.js';
 import { machineProblems } from '../../../../fleet/maintenance/machine-health.js';
-import { readTold, STARTING, ToldFile } from '../../../../fleet/supervisor/told.js';
+import { readTold, STARTING, ToldFile } from '../../../../fleet/state/told.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 test('a process that is restarted is not ready until it says so again, and its error is reported', (t) => {

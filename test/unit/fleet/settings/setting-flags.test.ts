@@ -1,7 +1,7 @@
 import test from 'ava';
 import { Command } from 'commander';
 import { addFleet } from '../../../../cli/commands/fleet/fleet-commands.js';
-import { addLabels, addTaints } from '../../../../cli/flags/node-registration-flags.js';
+import { addLabels, addTaints } from '../../../../server/flags/node-registration-flags.js';
 import {
   excludedFlags,
   flagAliases,

@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { webhookConnection } from '../../../../server/auth/webhook-connection.js';
+import { webhookConnection } from '../../../../server/webhooks/webhook-connection.js';
 import { settingCatalog } from '../../../../fleet/settings/setting-flags.js';
 import { checkSettings } from '../../../../fleet/settings/check-settings.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
-import { kinds } from '../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import { ApiStage, AS_TABLE } from '../../../harness/api-stage.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';

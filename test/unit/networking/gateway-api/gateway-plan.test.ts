@@ -6,7 +6,7 @@ import type {
   ListenerSetItem,
   PolicyItem,
   RouteItem,
-} from '../../../../networking/gateway-api/gateway-objects.js';
+} from '../../../../schemas/messages/gateway-objects.js';
 import { listenerConditions } from '../../../../networking/gateway-api/listeners.js';
 import { anIngress, edgeTable } from '../../../harness/edge-parts.js';
 import { flawsOf } from '../../../harness/edge-table-flaws.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { GatewayItem, PolicyItem } from '../../../../networking/gateway-api/gateway-objects.js';
+import type { GatewayItem, PolicyItem } from '../../../../schemas/messages/gateway-objects.js';
 import {
   classStatus,
   type GatewayStatus,

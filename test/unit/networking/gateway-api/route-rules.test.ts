@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { EdgeRule } from '../../../../networking/proxy/edge-table.js';
-import type { RouteKind } from '../../../../networking/gateway-api/gateway-objects.js';
+import type { RouteKind } from '../../../../schemas/messages/gateway-objects.js';
 import { flawsOf } from '../../../harness/edge-table-flaws.js';
 import {
   aRoute,

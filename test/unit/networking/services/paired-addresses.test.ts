@@ -1,5 +1,5 @@
 import test from 'ava';
-import { parseIp } from '../../../../schemas/meta/ip-address.js';
+import { parseIp } from '../../../../schemas/go/ip-address.js';
 import { PairedAddresses } from '../../../../networking/services/paired-addresses.js';
 
 test('an address of IPv6 ends with the one of IPv4, and clusters have different ones', (t) => {

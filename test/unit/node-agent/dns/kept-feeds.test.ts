@@ -7,9 +7,9 @@ import { KeptFeeds } from '../../../../node-agent/dns/kept-feeds.js';
 import { HeardFeed } from '../../../../node-agent/feeds/heard-feed.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
-import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
 import { endsFeed, type EndsItem, serviceFeed, type ServiceItem } from '../../../../schemas/messages/service-feeds.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
+import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
 
 const heard = () => ({
   services: new HeardFeed(serviceFeed),

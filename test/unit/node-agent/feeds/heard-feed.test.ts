@@ -1,6 +1,7 @@
 import test from 'ava';
 import { HeardFeed } from '../../../../node-agent/feeds/heard-feed.js';
-import { type FeedSnapshot, runtimeHandlers } from '../../../../schemas/messages/node-link-feeds.js';
+import type { FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
+import { runtimeHandlers } from '../../../../schemas/messages/node-feeds.js';
 
 const page = (number: number, items: FeedSnapshot<string>['items'], more: Partial<FeedSnapshot> = {}) =>
   ({

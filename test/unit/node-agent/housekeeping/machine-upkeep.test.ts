@@ -6,7 +6,7 @@ import test, { type ExecutionContext } from 'ava';
 import type { MachineGauge } from '../../../../node-agent/housekeeping/machine-gauge.js';
 import { MachineUpkeep } from '../../../../node-agent/housekeeping/machine-upkeep.js';
 import { type Observations, thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
-import type { UsageReader } from '../../../../node-agent/kubelet-api/usage.js';
+import type { UsageReader } from '../../../../node-agent/cgroups/usage.js';
 import { type LinkStage, startLinkStage } from '../../actors/node-links/link-stage.js';
 
 const NOTHING = { cpuSeconds: 0, memoryBytes: 0, rssBytes: 0, swapBytes: 0 };

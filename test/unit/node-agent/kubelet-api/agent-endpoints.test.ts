@@ -6,7 +6,7 @@ import { createStreamPair } from '../../../../bus/memory-stream.js';
 import { duplexOf } from '../../../../bus/stream-duplex.js';
 import { AgentEndpoints } from '../../../../node-agent/kubelet-api/agent-endpoints.js';
 import type { KnownPod } from '../../../../node-agent/kubelet-api/node-sample.js';
-import type { UsageDetails, UsageReader } from '../../../../node-agent/kubelet-api/usage.js';
+import type { UsageDetails, UsageReader } from '../../../../node-agent/cgroups/usage.js';
 import { BadRequestError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 

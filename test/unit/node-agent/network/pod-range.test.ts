@@ -2,7 +2,7 @@ import test from 'ava';
 import { routes6Of, routesOf } from '../../../../node-agent/network/machine-routes.js';
 import { PodAddresses } from '../../../../node-agent/network/pod-addresses.js';
 import { choosePodRange, gatewayOf } from '../../../../node-agent/network/pod-range.js';
-import { ipRangeText, overlaps, parseIpRange } from '../../../../schemas/meta/ip-address.js';
+import { ipRangeText, overlaps, parseIpRange } from '../../../../schemas/go/ip-address.js';
 
 const range = (text: string) => parseIpRange(text)!;
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { toldRoutes } from '../../../../node-agent/network/told-network.js';
-import { parseIpRange } from '../../../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../../../schemas/go/ip-address.js';
 
 const route = (range: string, device: string) => ({ range: parseIpRange(range)!, device });
 

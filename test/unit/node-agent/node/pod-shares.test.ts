@@ -1,7 +1,7 @@
 import test from 'ava';
 import { agentLimits } from '../../../../node-agent/agent-limits.js';
 import { PodShares } from '../../../../node-agent/node/pod-shares.js';
-import type { PodCgroup } from '../../../../node-agent/containers/cgroup-shares.js';
+import type { PodCgroup } from '../../../../node-agent/cgroups/cgroup-shares.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const running = (uid: string, cpu = '100m') => ({

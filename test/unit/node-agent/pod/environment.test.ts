@@ -1,7 +1,7 @@
 import test from 'ava';
 import { environmentOf, type EnvironmentSources } from '../../../../node-agent/pod/environment.js';
 import { apiVariables } from '../../../../node-agent/pod/service-variables.js';
-import { expand } from '../../../../node-agent/pod/expansion.js';
+import { expand } from '../../../../schemas/kinds/pod/expansion.js';
 import type { ConfigMap, Container, Pod, Secret } from '../../../../schemas/meta/object.js';
 
 const pod = { metadata: { name: 'web', namespace: 'default', uid: 'u' }, spec: { containers: [] } } as unknown as Pod;

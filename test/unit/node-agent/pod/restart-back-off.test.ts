@@ -1,5 +1,5 @@
 import test from 'ava';
-import { goDuration } from '../../../../node-agent/pod/go-duration.js';
+import { goDuration } from '../../../../schemas/go/format-duration.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
 
 test('the first failure waits for nothing, the following double from 10 s to 5 min', (t) => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
+import { performRootTask } from '../../../../node-agent/root-work/root-tasks.js';
 import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
 import { VolumeError, type VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret, Volume } from '../../../../schemas/meta/object.js';
@@ -52,7 +53,12 @@ function aSource({
 
 async function aDisk(t: ExecutionContext) {
   const root = await mkdtemp(join(tmpdir(), 'troupe-volumes-'));
-  const disk = new DiskVolumes({ root, clock, allocatable: () => ({ cpuMillis: 2000, memoryBytes: 1024 ** 3 }) });
+  const disk = new DiskVolumes({
+    asRoot: performRootTask,
+    root,
+    clock,
+    allocatable: () => ({ cpuMillis: 2000, memoryBytes: 1024 ** 3 }),
+  });
   t.teardown(async () => {
     await disk.remove('uid-1');
     await rm(root, { recursive: true });
@@ -231,7 +237,13 @@ test('an agent without root changes the owner of a token only if the pod could n
   const { root } = await aDisk(t);
   const tasks: string[] = [];
   const allocatable = () => ({ cpuMillis: 0, memoryBytes: 0 });
-  const disk = new DiskVolumes({ root, clock, allocatable, asRoot: async ({ kind }) => void tasks.push(kind) });
+  const disk = new DiskVolumes({
+    isRootless: true,
+    root,
+    clock,
+    allocatable,
+    asRoot: async ({ kind }) => void tasks.push(kind),
+  });
   const spec = { securityContext: { runAsUser: 1000 } };
   t.is(await modeOf(join(await prepared(disk, aPod([aToken(0o644)], spec)), 'token')), 0o644);
   t.deepEqual(tasks, []);
@@ -276,7 +288,12 @@ test('while nobody can be asked a pod keeps the content that it was given, also 
   const pod = aPod([{ name: 'v', configMap: { name: 'c' } }]);
   const path = await prepared(disk, pod, aSource({ configMap: { data: { a: '1' } } }));
   const away = { ...aSource(), configMap: () => Promise.reject(new Error('nobody serves up.a.ask')) };
-  const next = new DiskVolumes({ root, clock, allocatable: () => ({ cpuMillis: 2000, memoryBytes: 1024 }) });
+  const next = new DiskVolumes({
+    asRoot: performRootTask,
+    root,
+    clock,
+    allocatable: () => ({ cpuMillis: 2000, memoryBytes: 1024 }),
+  });
   t.is(await prepared(next, pod, away), path);
   t.is(await readFile(join(path, 'a'), 'utf8'), '1');
   await t.throwsAsync(prepared(next, pod, aSource()), { instanceOf: VolumeError });
@@ -316,7 +333,12 @@ asRoot('what a pod has done in its emptyDir is left alone by the next agent, fsG
   const path = await prepared(disk, pod);
   t.is((await stat(path)).gid, 7);
   await writeFile(join(path, 'key'), 'secret', { mode: 0o600 });
-  const next = new DiskVolumes({ root, clock, allocatable: () => ({ cpuMillis: 2000, memoryBytes: 1024 }) });
+  const next = new DiskVolumes({
+    asRoot: performRootTask,
+    root,
+    clock,
+    allocatable: () => ({ cpuMillis: 2000, memoryBytes: 1024 }),
+  });
   await prepared(next, pod);
   t.is(await modeOf(join(path, 'key')), 0o600);
 });

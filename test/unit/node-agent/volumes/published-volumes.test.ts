@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { leaveKubeletFolder, takeKubeletFolder } from '../../../../node-agent/csi/kubelet-folder.js';
+import { leaveKubeletFolder, takeKubeletFolder } from '../../../../node-agent/volumes/csi/kubelet-folder.js';
 import { mountsBelow, unmountBelow } from '../../../../node-agent/volumes/mounts.js';
 import { PublishedVolumes } from '../../../../node-agent/volumes/published-volumes.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';

@@ -8,7 +8,7 @@ import {
   UnknownOutcomeError,
 } from '../../../../runtime/snapshots/snapshot-store.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { ManualClock } from '../../../harness/manual-clock.js';

@@ -3,7 +3,7 @@ import { RecentlyParsed } from '../../../../runtime/host/owned-entry.js';
 import { OwnedStates } from '../../../../runtime/host/owned-states.js';
 import type { SnapshotStore, StoredSnapshot } from '../../../../runtime/snapshots/snapshot-store.js';
 import type { CacheEntry, ResourceCache } from '../../../../runtime/views/resource-cache.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 

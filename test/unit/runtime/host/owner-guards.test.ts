@@ -1,7 +1,7 @@
 import test from 'ava';
 import { setOwnersGuards } from '../../../../runtime/host/owner-guards.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
-import { slotOf } from '../../../../runtime/shards/slots.js';
+import { slotOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { formatToken } from '../../../../runtime/snapshots/snapshot-store.js';
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';

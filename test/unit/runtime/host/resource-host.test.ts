@@ -8,11 +8,11 @@ import { type ResourceBehaviour, ResourceHost } from '../../../../runtime/host/r
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { OwnedShards } from '../../../../runtime/shards/owned-shards.js';
-import { slotOf } from '../../../../runtime/shards/slots.js';
+import { slotOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import type { OwnerToken } from '../../../../runtime/snapshots/snapshot-store.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import { mailbox } from '../../../../schemas/limits.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';

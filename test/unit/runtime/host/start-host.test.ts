@@ -18,10 +18,10 @@ import { done } from '../../../../runtime/reconcile/controller.js';
 import { ControllerShard } from '../../../../runtime/reconcile/controller-shard.js';
 import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
 import { MemoryHostLeases } from '../../../../runtime/shards/memory-host-leases.js';
-import { slotsOf } from '../../../../runtime/shards/slots.js';
+import { slotsOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { StatusError } from '../../../../schemas/errors.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const types = ['configmaps', 'echo', 'controller-tick'];

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { firstRanked, homesOf, podsHome } from '../../../../runtime/shards/ranking.js';
-import { slotOf, slotsOf } from '../../../../runtime/shards/slots.js';
+import { slotOf, slotsOf } from '../../../../runtime/snapshots/slots.js';
 
 const none = homesOf([], []);
 const types = ['pods', 'events', 'nodes', 'configmaps', 'deployments.apps', 'replicasets.apps', 'services', 'secrets'];

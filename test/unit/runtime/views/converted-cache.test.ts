@@ -1,6 +1,6 @@
 import test from 'ava';
 import { sleep } from '../../../../runtime/process/clock.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import { freshness as limits } from '../../../../schemas/limits.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { settle } from '../../../harness/manual-clock.js';

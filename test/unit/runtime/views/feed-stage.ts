@@ -12,7 +12,7 @@ import type { StoreLimits } from '../../../../runtime/snapshots/store-limits.js'
 import { ChangeFeeds } from '../../../../runtime/views/change-feeds.js';
 import type { TypeCache } from '../../../../runtime/views/type-cache.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
-import { kindByType, kinds } from '../../../../schemas/kinds/registry.js';
+import { kindByType, kinds } from '../../../../schemas/kind-registry.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';

@@ -6,7 +6,7 @@ import { SystemRandom } from '../../../../runtime/process/random.js';
 import { AlreadyExistsError } from '../../../../schemas/errors.js';
 import { startStage } from '../../../harness/stage.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 
 test('a name that is made up is tried eight times, and then told as taken but worth another try', async (t) => {
   const names = new Set<string>();

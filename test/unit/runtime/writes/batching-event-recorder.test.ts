@@ -2,7 +2,7 @@ import test from 'ava';
 import { BatchingEventRecorder } from '../../../../runtime/writes/batching-event-recorder.js';
 import { events as limits } from '../../../../schemas/limits.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import { slotOf } from '../../../../runtime/shards/slots.js';
+import { slotOf } from '../../../../runtime/snapshots/slots.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
 

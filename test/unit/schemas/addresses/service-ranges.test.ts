@@ -1,5 +1,5 @@
 import test from 'ava';
-import { parseIpRange } from '../../../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../../../schemas/go/ip-address.js';
 import { apiServiceOf, freeServiceRange, serviceRangesOf } from '../../../../schemas/addresses/service-ranges.js';
 
 const FIRST = '10.96.0.0/12';

@@ -2,7 +2,7 @@ import test from 'ava';
 import { createdFieldsText } from '../../../../schemas/apply/created-fields.js';
 import { textOfSet } from '../../../../schemas/apply/field-set-text.js';
 import { createdFields } from '../../../../schemas/apply/kind-fields.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { fc } from '../../../harness/fast-check.js';
 

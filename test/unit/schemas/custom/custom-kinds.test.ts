@@ -2,7 +2,7 @@ import test from 'ava';
 import { customKinds } from '../../../../schemas/custom/custom-kinds.js';
 import type { JsonSchema } from '../../../../schemas/custom/definition.js';
 import type { FieldError } from '../../../../schemas/errors.js';
-import { ExactNumber } from '../../../../schemas/openapi/exact-number.js';
+import { ExactNumber } from '../../../../schemas/json/exact-number.js';
 import { aDefinition, aWidget, definitionOf } from './a-definition.js';
 
 const text: JsonSchema = { type: 'string' };

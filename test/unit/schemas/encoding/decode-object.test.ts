@@ -5,7 +5,7 @@ import { builtInType } from '../../../../schemas/encoding/body-type.js';
 import { decodeObject } from '../../../../schemas/encoding/decode-object.js';
 import { formatOf } from '../../../../schemas/encoding/media-types.js';
 import { parseJson } from '../../../../schemas/encoding/parse-json.js';
-import { JsonSyntaxError, parseSlowly } from '../../../../schemas/encoding/slow-json.js';
+import { JsonSyntaxError, parseSlowly } from '../../../../schemas/json/slow-json.js';
 import { fc } from '../../../harness/fast-check.js';
 import { podTexts } from './json-texts.js';
 

@@ -5,7 +5,7 @@ import { parseRequestUrl } from '../../../../runtime/services/request-url.js';
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
 import { timeZoneNames } from '../../../../schemas/go/time-zones.js';
 import { whyNoStoredTimeZone, whyNoTimeZone } from '../../../../schemas/kinds/batch/time-zone.js';
-import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import { parseLabelSelector } from '../../../../schemas/meta/label-selector.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { scalarChecks } from '../../../../schemas/openapi/scalars.js';

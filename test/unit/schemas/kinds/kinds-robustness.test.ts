@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
-import { storedKinds } from '../../../../schemas/kinds/registry.js';
+import { storedKinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import { type FieldShape, typeNamed } from '../../../../schemas/openapi/table.js';
 import { copyOf } from './pod/a-pod.js';

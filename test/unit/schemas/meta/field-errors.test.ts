@@ -1,9 +1,9 @@
 import test from 'ava';
 import * as fieldErrors from '../../../../schemas/meta/field-errors.js';
 import { InvalidError } from '../../../../schemas/errors.js';
+import { quoted } from '../../../../schemas/go/quote.js';
 
-const { duplicate, forbidden, invalid, notFound, notSupported, quoted, required, tooLong, tooMany, typeInvalid } =
-  fieldErrors;
+const { duplicate, forbidden, invalid, notFound, notSupported, required, tooLong, tooMany, typeInvalid } = fieldErrors;
 
 test('each kind of error has the reason and the words of Kubernetes', (t) => {
   const rows: [{ reason: string; message: string }, string, string][] = [

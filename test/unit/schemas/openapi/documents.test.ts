@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
-import { kinds } from '../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../schemas/kind-registry.js';
 import { openApiDocument, openApiIndex } from '../../../../schemas/openapi/documents.js';
 
 type Json = Record<string, any>;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import type { AccessFlags } from '../../../../server/api/access-flags.js';
+import type { AccessFlags } from '../../../../server/auth/access-options.js';
 import { headerProxies } from '../../../../server/auth/header-proxies.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';

@@ -2,7 +2,7 @@ import test from 'ava';
 import type { IMetricSpec } from 'kubernetes-models/autoscaling/v2';
 import { MetricAdapters } from '../../../../../actors/controllers/autoscaling/metric-adapters.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import { kinds } from '../../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
 import { noApis } from '../../../../harness/remote-servers.js';
 
 const target = { type: 'Value', value: '1' };

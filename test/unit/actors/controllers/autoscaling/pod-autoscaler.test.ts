@@ -2,7 +2,7 @@ import test from 'ava';
 import { PodAutoscaler } from '../../../../../actors/controllers/autoscaling/pod-autoscaler.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { ConflictError, InternalError } from '../../../../../schemas/errors.js';
-import { kinds } from '../../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
 import type { NodeUsage } from '../../../../../schemas/messages/node-usage.js';
 import { Stage } from '../fakes.js';
 

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { GarbageCollector } from '../../../../../actors/controllers/cleanup/garbage-collector.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import { kinds } from '../../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
 import { Stage } from '../fakes.js';
 
 const start = async () => {

@@ -2,7 +2,7 @@ import test from 'ava';
 import { DisruptionController } from '../../../../../actors/controllers/disruption/disruption-controller.js';
 import { customTypeOf } from '../../../../../runtime/kinds/custom-type.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import { kinds } from '../../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
 import { aDefinition, aWidget } from '../../../schemas/custom/a-definition.js';
 import { Stage } from '../fakes.js';
 

@@ -7,7 +7,7 @@ import {
 } from '../../../../../actors/controllers/namespaces/namespace-defaults-controller.js';
 import { RemoteContent } from '../../../../../actors/controllers/namespaces/remote-content.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import { kinds } from '../../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
 import { noApis, noServers } from '../../../../harness/remote-servers.js';
 import { Stage } from '../fakes.js';
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { serviceGroups } from '../../../../../actors/controllers/networking/endpoints/service-slices.js';
-import { podsView } from '../../../../../actors/controllers/workloads/pod-view.js';
+import { podsView } from '../../../../../actors/controllers/pod-view.js';
 import { aPod, aService, type Reachable } from './reachable-pods.js';
 
 const zones: Record<string, string> = { n1: 'a', n2: 'b', bare: '' };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { balance, cpuShares } from '../../../../../actors/controllers/networking/endpoints/zone-balance.js';
-import { nodesView } from '../../../../../actors/controllers/nodes/node-view.js';
+import { nodesView } from '../../../../../actors/controllers/node-view.js';
 import { aService } from './reachable-pods.js';
 
 const AUTO = { 'service.kubernetes.io/topology-mode': 'Auto' };

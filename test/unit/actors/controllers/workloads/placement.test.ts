@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { NodeItem } from '../../../../../actors/controllers/nodes/node-view.js';
+import type { NodeItem } from '../../../../../actors/controllers/node-view.js';
 import { placementOf } from '../../../../../actors/controllers/workloads/placement.js';
 import { podOf } from '../../../../../actors/controllers/workloads/pod-draft.js';
 import type { KubeObject, PodSpec } from '../../../../../schemas/meta/object.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { PodItem } from '../../../../../actors/controllers/workloads/pod-view.js';
+import type { PodItem } from '../../../../../actors/controllers/pod-view.js';
 import { refusalWaitMs } from '../../../../../actors/controllers/workloads/refusal-back-off.js';
 
 const NOW = 1_000_000_000;

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { PodItem } from '../../../../../actors/controllers/workloads/pod-view.js';
+import type { PodItem } from '../../../../../actors/controllers/pod-view.js';
 import { decideReplicas } from '../../../../../actors/controllers/workloads/replicas.js';
 import type { ReplicaSet } from '../../../../../schemas/meta/object.js';
 

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { podsView } from '../../../../../actors/controllers/workloads/pod-view.js';
+import { podsView } from '../../../../../actors/controllers/pod-view.js';
 import type { Gather, Step, Workload } from '../../../../../actors/controllers/workloads/workload.js';
 import { WorkloadController } from '../../../../../actors/controllers/workloads/workload-controller.js';
 import { workloadsView } from '../../../../../actors/controllers/workloads/workload-view.js';

@@ -5,7 +5,7 @@ import { transferOwnership } from '../../../../../cli/commands/k/transfer-owners
 import { EMPTY } from '../../../../../schemas/apply/field-set.js';
 import { textOfSet } from '../../../../../schemas/apply/field-set-text.js';
 import type { ManagedEntry } from '../../../../../schemas/apply/managed-fields.js';
-import { kindByGvk } from '../../../../../schemas/kinds/registry.js';
+import { kindByGvk } from '../../../../../schemas/kind-registry.js';
 
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 

@@ -11,7 +11,7 @@ import {
   waysIn,
 } from '../../../../../node-agent/network/machines/peer-lines.js';
 import { networksOfMachine } from '../../../../../node-agent/network/machines/machine-networks.js';
-import { parseIpRange } from '../../../../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../../../../schemas/go/ip-address.js';
 
 const range = parseIpRange('10.208.2.0/24')!;
 const peer = { range, machine: '10.99.0.2', next: '10.99.0.2' };

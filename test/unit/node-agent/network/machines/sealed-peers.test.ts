@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { Way } from '../../../../../node-agent/network/machines/peer-lines.js';
 import { hopsTo, sealedPeers } from '../../../../../node-agent/network/machines/sealed-peers.js';
-import { parseIpRange } from '../../../../../schemas/meta/ip-address.js';
+import { parseIpRange } from '../../../../../schemas/go/ip-address.js';
 
 const known = (number: number, way: Way, { isLost = false, isHub = false } = {}) => ({
   peer: {

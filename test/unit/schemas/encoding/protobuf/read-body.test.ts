@@ -4,7 +4,7 @@ import { decodeObject } from '../../../../../schemas/encoding/decode-object.js';
 import { formatOf } from '../../../../../schemas/encoding/media-types.js';
 import { BadRequestError } from '../../../../../schemas/errors.js';
 import { typeNamed } from '../../../../../schemas/openapi/table.js';
-import { kinds } from '../../../../../schemas/kinds/registry.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
 import { hasMessage } from '../../../../../schemas/encoding/protobuf/message-plan.js';
 import { fc } from '../../../../harness/fast-check.js';
 import { body, bytes, entry, int, varint } from './encode.js';

@@ -3,7 +3,7 @@ import test from 'ava';
 import type { NewObject } from '../../../../../schemas/kinds/core/bootstrap-objects.js';
 import { defaultRoles } from '../../../../../schemas/kinds/access/default-roles.js';
 import { localApiServices } from '../../../../../schemas/kinds/extensions/local-api-services.js';
-import { groupVersions, kindOfObject } from '../../../../../schemas/kinds/registry.js';
+import { groupVersions, kindOfObject } from '../../../../../schemas/kind-registry.js';
 import { textsOf } from '../texts-of.js';
 
 const roles = defaultRoles();

@@ -7,7 +7,7 @@ import {
   looseCidr,
   looseIp,
 } from '../../../../../schemas/kinds/networking/ip-rules.js';
-import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../../../schemas/meta/ip-address.js';
+import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../../../schemas/go/ip-address.js';
 
 test('every address has one text, whatever it was written as', (t) => {
   const texts = {

@@ -1,8 +1,7 @@
 import test from 'ava';
-import type { LimitedResource } from '../../../../../schemas/kinds/quota/limited-resources.js';
 import { usageOf } from '../../../../../schemas/kinds/quota/object-usage.js';
 import type { ResourceQuota } from '../../../../../schemas/kinds/quota/quota-usage.js';
-import { whyUncovered } from '../../../../../schemas/kinds/quota/uncovered-usage.js';
+import { whyUncovered, type LimitedResource } from '../../../../../schemas/kinds/quota/uncovered-usage.js';
 
 const metadata = { name: 'a', namespace: 'shop', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
 const aPod = (cpu: string, priorityClassName?: string) => ({

@@ -1,7 +1,7 @@
 import test from 'ava';
-import type { NodeItem } from '../../../../../../actors/controllers/nodes/node-view.js';
+import type { NodeItem } from '../../../../../../actors/controllers/node-view.js';
 import { decideDaemons } from '../../../../../../actors/controllers/workloads/daemon-set/daemon-decision.js';
-import { podsView } from '../../../../../../actors/controllers/workloads/pod-view.js';
+import { podsView } from '../../../../../../actors/controllers/pod-view.js';
 import { daemonSet } from '../../../../../../schemas/kinds/apps/daemon-set.js';
 import type { ControllerRevision, DaemonSet, Taint } from '../../../../../../schemas/meta/object.js';
 import { aPod, nowMs, textOf } from '../workload-cases.js';

@@ -1,0 +1,21 @@
+import { CONTROL_MACHINES_MAX, hasKeepers, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { FleetRecords } from '../state/fleet-records.js';
+import type { MachinesOptions } from '../state/cluster-access.js';
+import type { ControlPlaneMembers } from './quorum-rules.js';
+
+/**
+ * Reads the control plane's members from the cluster's records. Throws if there are three and this machine is not one
+ * of them, because it then cannot query the failover managers.
+ */
+export async function readControlPlane(records: FleetRecords, options: MachinesOptions): Promise<ControlPlaneMembers> {
+  const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
+  const names = machines.map(({ name }) => name);
+  if (names.length < CONTROL_MACHINES_MAX) return { names, hasFailover: false };
+  const folder = new FleetDirectory(options.fleet);
+  const fleet = folder.exists ? folder.read() : undefined;
+  const own = fleet && ownControl(fleet);
+  if (!own || !machines.some((one) => isSameMachine(own, one)))
+    throw new Error(`this command must run on a control-plane node: use one of ${names.join(', ')}`);
+  return { names, hasFailover: hasKeepers(fleet) };
+}

@@ -1,0 +1,121 @@
+/**
+ * Hands a control-plane node's Redis primary and virtual IPs over to the other two nodes, and waits for it to catch up
+ * when it returns. Runs only on control-plane nodes of a highly available cluster.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
+import { storeHost } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { createEtcdRegister } from '../failover/create-etcd-register.js';
+import { runRedisCommand } from '../store/redis-command.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { queryPeers } from '../supervisor/peer-reports.js';
+import type { FleetRecords } from '../state/fleet-records.js';
+import { toFleetSource } from '../store/etcd-members.js';
+import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
+import { controlPlaneOf, findDrainBlocker } from './quorum-rules.js';
+
+const pollIntervalMs = 500;
+const handOverMs = 60_000;
+const catchUpMs = 120_000;
+
+/**
+ * Throws if either of the other two nodes is unavailable or drained: three control-plane nodes tolerate the loss of
+ * only one.
+ */
+export async function assertCanDrain(name: string, options: MachinesOptions): Promise<void> {
+  const folder = new FleetDirectory(options.fleet);
+  const fleet = folder.read();
+  const { value: machines } = await withCluster(options, (records) => records.machines());
+  const other = machines.find((one) => one.isLeaving && one.name !== name);
+  if (other)
+    throw new Error(
+      `${other.name} is already drained, and only one control-plane node can be drained at a time: run \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
+    );
+  // Queries as if from the leaving node, so that this node's own processes must respond too.
+  const responding = await queryPeers({ ...fleet, machine: name }, folder.secret('ca'));
+  const why = findDrainBlocker(name, controlPlaneOf(fleet), [...responding.keys()]);
+  if (why !== undefined) throw new Error(why);
+}
+
+/** Resolves when the cluster no longer depends on the node. Idempotent. */
+export async function handOver(name: string, options: MachinesOptions): Promise<void> {
+  await assertCanDrain(name, options);
+  await leaveOrRevert(name, {
+    setLeaving: (isLeaving) => withCluster(options, (records) => setLeaving(name, isLeaving, records)),
+    waitForTakeover: () => waitForTakeover(name, new FleetDirectory(options.fleet)),
+  });
+}
+
+interface HandoverSteps {
+  readonly setLeaving: (isLeaving: boolean) => Promise<void>;
+  readonly waitForTakeover: () => Promise<void>;
+}
+
+/**
+ * A leaving node runs no gateway, so the mark is reverted if no other node takes over. Rejects in that case, with the
+ * cause and the next step.
+ */
+export async function leaveOrRevert(name: string, steps: HandoverSteps): Promise<void> {
+  await steps.setLeaving(true);
+  await steps.waitForTakeover().catch(async (error: Error) => {
+    const end = await steps.setLeaving(false).then(
+      () => `${name} remains in service`,
+      () => `Run \`${commandLine('machines', ['uncordon', name])}\` to return ${name} to service`,
+    );
+    throw new Error(`${error.message}. ${end}`);
+  });
+}
+
+/**
+ * Marks a control-plane node as leaving, so the failover managers move its roles and assign it no new ones. Pods are
+ * not affected.
+ */
+export async function setLeaving(name: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
+  const secret = machineSecretName(name);
+  for (;;) {
+    const stored = await records.read<MachineRecord>(secret);
+    if (!stored) return;
+    const { isLeaving: wasLeaving = false, ...stays } = stored.value;
+    if (wasLeaving === isLeaving) return;
+    if (await records.replace(secret, 'machine', isLeaving ? { ...stays, isLeaving } : stays, stored.version)) return;
+  }
+}
+
+/** Waits until another node has the Redis primary and the API's virtual IP. */
+async function waitForTakeover(name: string, folder: FleetDirectory): Promise<void> {
+  const { apiAddress } = folder.read();
+  const register = createEtcdRegister(toFleetSource(folder), new SystemClock());
+  for (const endMs = Date.now() + handOverMs; ; await pause(pollIntervalMs)) {
+    const { view } = await register.read().catch(() => ({ view: undefined }));
+    const hasOtherPrimary = view?.store.kind === 'reign' && view.store.isOpen && view.store.owner !== name;
+    const isServed = apiAddress === undefined || (view?.api !== undefined && view.api.owner !== name);
+    if (hasOtherPrimary && isServed) return;
+    if (Date.now() > endMs)
+      throw new Error(
+        `no other node took over within ${handOverMs / 1000} s: see keeper.log on the other two control-plane nodes`,
+      );
+  }
+}
+
+/**
+ * Waits until the node is the primary or an up-to-date replica. Until then, the failure of another node could lose
+ * writes.
+ */
+export async function waitForReplication(name: string, folder: FleetDirectory): Promise<void> {
+  const address = folder.read().controlMachines.find((one) => one.name === name)?.address;
+  if (address === undefined) throw new Error(`${name} is not a control-plane node`);
+  const onlineReplica = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
+  const reportOf = (host: string) => runRedisCommand(folder, host, ['INFO']).catch(() => '');
+  for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
+    const report = await reportOf(storeHost(folder.read()));
+    if (onlineReplica.test(report)) return;
+    const primaryId = /^run_id:\w+/m.exec(report)?.[0];
+    if (primaryId !== undefined && (await reportOf(address)).includes(primaryId)) return;
+    if (Date.now() > endMs)
+      throw new Error(
+        `${name} did not finish replicating the store within ${catchUpMs / 1000} s: check that it is running`,
+      );
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * `troupe change-address`: moves a control-plane node to another IP address, or updates another machine after such a
+ * move.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { onPath } from '../../server/node/docker-engine.js';
+import { machineAddress } from '../../server/process/machine-address.js';
+import { Progress } from '../../server/process/progress.js';
+import { runningCluster } from '../../server/process/run-file.js';
+import {
+  type AddressChange,
+  formatMoveInstructions,
+  findMoveProblem,
+  withAddress,
+  withOwnAddress,
+} from './address-change.js';
+import { fetchFleetFacts } from '../join/join-client.js';
+import { restartMachine } from '../install/machine-lifecycle.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { queryPeers, eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
+import { cidrOf, describeLostAddress, interfaceOf, ownAddress } from '../state/own-address.js';
+import { publishAddress } from './publish-address.js';
+import { hostIn } from '../state/url-host.js';
+import { poolProblems } from '../settings/pool-problems.js';
+import { sharedAddressProblems, subnetProblem } from '../install/shared-addresses.js';
+import { controlPlaneOf, isFixedPrimary } from '../maintenance/quorum-rules.js';
+import { moveEtcdMember } from '../store/etcd-members.js';
+
+const LOOPBACK = '127.0.0.1';
+const KUBECONFIG_WAIT_MS = 10_000;
+
+export interface ChangeAddressOptions extends Pick<AddressChange, 'storeAddress' | 'apiAddress'> {
+  readonly fleet: string;
+  /** The control-plane node that has moved, if it is not this machine. */
+  readonly node?: string;
+}
+
+/** Idempotent, even after an interruption. Throws one line with the cause and the fix. */
+export async function changeAddress(given: string | undefined, options: ChangeAddressOptions): Promise<void> {
+  const folder = new FleetDirectory(options.fleet);
+  const fleet = folder.read();
+  const progress = new Progress();
+  if (process.getuid?.() !== 0) throw new Error('changing an address requires root: run the command with sudo');
+  const { node = fleet.machine, storeAddress, apiAddress } = options;
+  const isOwnMove = node === fleet.machine && ownControl(fleet) !== undefined;
+  if (!isOwnMove && (storeAddress ?? apiAddress) !== undefined)
+    throw new Error('--store-address and --api-address apply only on the control-plane node that has moved');
+  if (isOwnMove) return moveOwnNode({ address: ownAddress(given), storeAddress, apiAddress }, folder, progress);
+  if (node !== fleet.machine) return followOtherNode(node, given, folder, progress);
+  const follow = commandLine('change-address', [given ?? 'ADDRESS', '--node', fleet.controlMachines[0]!.name]);
+  const advice = `${node} is a worker, which detects its own address. If a control-plane node moved, run \`${follow}\``;
+  if (given !== undefined && given !== machineAddress()) throw new Error(advice);
+  progress.say(advice);
+}
+
+async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progress: Progress): Promise<void> {
+  const fleet = folder.read();
+  const { address } = change;
+  const clock = new SystemClock();
+  const peers = await queryPeers(fleet, folder.secret('ca'));
+  const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
+  const why = findMoveProblem(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, folder));
+  if (why !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${why}`);
+  const hasStore = isFixedPrimary(fleet.machine, controlPlaneOf(fleet));
+  const publish = (hosts: readonly string[]) =>
+    progress.step('Updating the address in the cluster', () => publishAddress(folder, address, hosts, clock));
+  // The other nodes must know the address before this one restarts. Without them, only its own API can record it.
+  if (!hasStore) await publish(fleet.controlMachines.flatMap((one) => (peers.has(one.name) ? one.address : [])));
+  else if (peers.size > 0 && isRunning(fleet) && describeLostAddress(fleet) === undefined) await publish([LOOPBACK]);
+  if (hasKeepers(fleet))
+    await progress.step('Updating the etcd member', () =>
+      moveEtcdMember(address, { folder, fleet: () => fleet, clock }),
+    );
+  const moved = (from: Fleet) => withOwnAddress(from, change, interfaceOf(address));
+  if (!isRunning(fleet) || JSON.stringify({ ...moved(fleet), revision: fleet.revision }) !== JSON.stringify(fleet))
+    await restartMachine(folder, progress, () => folder.write(moved(folder.read())));
+  if (hasStore) await publish([LOOPBACK]);
+  const oldServer = `server: https://${hostIn(ownControl(fleet)!.address)}:`;
+  const isStale = () =>
+    address !== ownControl(fleet)!.address &&
+    existsSync(folder.kubeconfig) &&
+    readFileSync(folder.kubeconfig, 'utf8').includes(oldServer);
+  for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs; ) await pause(200);
+  process.stdout.write(formatMoveInstructions(folder.read(), folder.kubeconfig, isOnSubnet));
+}
+
+/** Validates virtual IPs given as flags, as `init` does. */
+async function newSharedAddressProblem(change: AddressChange, folder: FleetDirectory): Promise<string | undefined> {
+  if (change.storeAddress !== undefined && !onPath('etcd'))
+    return '--store-address requires etcd: run `apt-get install etcd-server`, then `systemctl disable --now etcd`';
+  const none = { storeAddress: undefined, apiAddress: undefined };
+  const given = withOwnAddress({ ...folder.read(), ...none }, change, interfaceOf(change.address));
+  const inPool = poolProblems({ ...given, controlMachines: [] }, folder.readSettings().flags);
+  return [...(await sharedAddressProblems(given, change.address)), ...inPool][0];
+}
+
+/** The node authenticates with a certificate from the cluster's CA, so no token is needed. */
+async function followOtherNode(
+  node: string,
+  address: string | undefined,
+  folder: FleetDirectory,
+  progress: Progress,
+): Promise<void> {
+  const fleet = folder.read();
+  if (address === undefined)
+    throw new Error(`--node needs the new address: \`${commandLine('change-address', ['ADDRESS', '--node', node])}\``);
+  const refusal = (why: string) => new Error(`cannot use ${address} for ${node}: ${why}`);
+  const facts = await fetchFleetFacts(`${hostIn(address)}:${fleet.ports.join}`, folder.secret('ca')).catch(
+    (error: Error) => {
+      throw refusal(`${error.message}. Check the address, and run \`${commandLine('change-address')}\` there first`);
+    },
+  );
+  const theirs = facts.fleet;
+  if (theirs.machine !== node) throw refusal(`the node at that address is ${theirs.machine}`);
+  if (ownControl(theirs)?.address !== address)
+    throw refusal(`it has not moved yet. Run \`${commandLine('change-address', [address])}\` there first`);
+  if (eraOf(theirs) < eraOf(fleet)) throw refusal('the cluster was restored or recovered without that node');
+  const isControl = ownControl(fleet) !== undefined;
+  if (isControl && (eraOf(theirs) > eraOf(fleet) || !controlPlaneOf(fleet).names.includes(node)))
+    throw refusal(`the two nodes no longer share a control plane. Run \`${commandLine('reset')}\` here and join again`);
+  const write = () =>
+    isControl ? folder.write(withAddress(folder.read(), node, address)) : void applyFleetFacts(folder, facts);
+  if (describeLostAddress(fleet) === undefined) {
+    await restartMachine(folder, progress, write);
+    return progress.say(`${fleet.machine} now reaches ${node} at ${address}.`);
+  }
+  write();
+  progress.say(`The address of ${fleet.machine} has changed too: run \`${commandLine('change-address')}\` next.`);
+}
+
+const isRunning = ({ data }: Fleet): boolean => runningCluster(path.join(data, 'machine')) !== undefined;

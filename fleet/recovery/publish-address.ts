@@ -1,0 +1,72 @@
+/** Writes a control-plane node's new address to its record, from which the other machines read it. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Clock } from '../../runtime/process/clock.js';
+import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { ClusterClient } from '../../client/cluster-client.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+import { FleetRecords } from '../state/fleet-records.js';
+import { hostIn } from '../state/url-host.js';
+
+/** Long enough for a failover, which the loss of this node's address may have caused. */
+const DEADLINE_MS = 30_000;
+const RETRY_MS = 500;
+
+/** Uses the first working API server among `hosts`. Idempotent. Throws one line on failure. */
+export async function publishAddress(
+  folder: FleetDirectory,
+  address: string,
+  hosts: readonly string[],
+  clock: Clock,
+): Promise<void> {
+  const { machine } = folder.read();
+  const own = folder.readMachines().find(({ name }) => name === machine);
+  const endMs = clock.monotonic() + DEADLINE_MS;
+  for (let attempt = 0; ; attempt++) {
+    const host = hosts[attempt % hosts.length]!;
+    const result = await withRecordsAt(host, folder, (records) => update(records, own, address)).catch(
+      (error: Error) => error,
+    );
+    if (result === true) return;
+    const failure = `cannot record the address of ${machine}`;
+    if (result === false)
+      throw new Error(`${failure}: it was replaced or removed. Run \`${commandLine('reset')}\` here and join again`);
+    if (clock.monotonic() > endMs)
+      throw new Error(
+        `${failure}: ${result.message}. Retry when the cluster accepts writes; if two of three control-plane nodes have moved, run \`${commandLine('store', ['recover'])}\` on the third`,
+      );
+    await pause(RETRY_MS);
+  }
+}
+
+/** Returns false if the record belongs to another machine of the same name, or is gone. */
+async function update(records: FleetRecords, own: MachineRecord | undefined, address: string): Promise<boolean> {
+  const stored = own && (await records.read<MachineRecord>(machineSecretName(own.name)));
+  if (!stored || stored.value.keys.host?.bus !== own.keys.host?.bus) return false;
+  if (stored.value.address === address) return true;
+  if (await records.replace(machineSecretName(own.name), 'machine', { ...stored.value, address }, stored.version))
+    return true;
+  throw new Error('its record was modified concurrently');
+}
+
+async function withRecordsAt<T>(
+  host: string,
+  folder: FleetDirectory,
+  work: (records: FleetRecords) => Promise<T>,
+): Promise<T> {
+  const server = `server: https://${hostIn(host)}:${folder.read().ports.api}`;
+  const text = readFileSync(folder.kubeconfig, 'utf8').replace(/server: https:\S+/, server);
+  const directory = mkdtempSync(`${folder.kubeconfig}.`);
+  const kubeconfig = path.join(directory, 'config');
+  let client: ClusterClient | undefined;
+  try {
+    writeFileSync(kubeconfig, text, { mode: 0o600 });
+    client = await ClusterClient.connect({ kubeconfig });
+    return await work(new FleetRecords(client));
+  } finally {
+    client?.close();
+    rmSync(directory, { recursive: true });
+  }
+}

@@ -1,0 +1,38 @@
+/** Connects a fleet command to the cluster's API and its machine records. */
+import { existsSync } from 'node:fs';
+import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { ClusterClient } from '../../client/cluster-client.js';
+import { FleetDirectory } from './fleet-directory.js';
+import { FleetRecords } from './fleet-records.js';
+import { describeLostAddress } from './own-address.js';
+
+export interface MachinesOptions {
+  readonly fleet: string;
+  readonly kubeconfig?: string;
+  readonly output?: string;
+}
+
+/** Throws one line if the machine does not exist. */
+export async function getMachine(name: string, records: FleetRecords): Promise<MachineRecord> {
+  const machine = await records.read<MachineRecord>(machineSecretName(name));
+  if (machine) return machine.value;
+  throw new Error(`machine ${name} not found: \`${commandLine('machines')}\` lists the cluster's machines`);
+}
+
+export async function withCluster<T>(
+  { fleet, kubeconfig }: MachinesOptions,
+  work: (records: FleetRecords, client: ClusterClient) => Promise<T>,
+): Promise<T> {
+  const folder = new FleetDirectory(fleet);
+  const lostAddress = kubeconfig === undefined && folder.exists ? describeLostAddress(folder.read()) : undefined;
+  if (lostAddress !== undefined) throw new Error(lostAddress);
+  const own = folder.kubeconfig;
+  const chosen = kubeconfig ?? (existsSync(own) ? own : undefined);
+  const client = await ClusterClient.connect(chosen === undefined ? {} : { kubeconfig: chosen });
+  try {
+    return await work(new FleetRecords(client), client);
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * Records what `init` and `join` create on this machine, before they create it. `reset` removes exactly these things.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
+import { entriesIn, isMountPoint } from '../../server/process/machine-directories.js';
+
+export interface InstallManifest {
+  /** Debian packages. `reset` leaves them installed. */
+  readonly packages: readonly string[];
+  readonly users: readonly string[];
+  /** Directories, which are removed with their contents. */
+  readonly folders: readonly string[];
+  /** Systemd unit files. */
+  readonly units: readonly string[];
+  /** The entries of `folders` that already existed. `reset` only empties them. */
+  readonly existing?: readonly string[];
+  /** The mount point that each data directory was on. */
+  readonly mounts?: Readonly<Record<string, string>>;
+}
+
+const emptyManifest: InstallManifest = { packages: [], users: [], folders: [], units: [] };
+
+export const INSTALL_MANIFEST_FILE = 'made.json';
+
+const fileIn = (folder: string): string => path.join(folder, INSTALL_MANIFEST_FILE);
+
+export function readInstallManifest(folder: string): InstallManifest | undefined {
+  return existsSync(fileIn(folder)) ? JSON.parse(readFileSync(fileIn(folder), 'utf8')) : undefined;
+}
+
+/**
+ * Returns the data directory's recorded mount point if the directory is empty because that file system is not mounted.
+ */
+export function missingMount(made: InstallManifest | undefined, data: string): string | undefined {
+  const point = made?.mounts?.[data];
+  return point !== undefined && point !== '/' && entriesIn(data).length === 0 && !isMountPoint(point)
+    ? point
+    : undefined;
+}
+
+/** Merges with the existing manifest, so that whatever a failed attempt created stays listed. */
+export function updateInstallManifest(folder: string, made: InstallManifest): void {
+  const before = readInstallManifest(folder) ?? emptyManifest;
+  const both = (name: Exclude<keyof InstallManifest, 'mounts'>) => [
+    ...new Set([...(before[name] ?? []), ...(made[name] ?? [])]),
+  ];
+  const all: InstallManifest = {
+    packages: both('packages'),
+    users: both('users'),
+    folders: both('folders'),
+    units: both('units'),
+    existing: both('existing'),
+    mounts: { ...before.mounts, ...made.mounts },
+  };
+  makeFolder(folder, 0o755);
+  writeFileAtomicSync(fileIn(folder), `${JSON.stringify(all, undefined, 2)}\n`, 0o600);
+}

@@ -1,0 +1,1 @@
+export const hostIn = (address: string): string => (address.includes(':') ? `[${address}]` : address);

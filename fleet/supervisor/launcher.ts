@@ -1,0 +1,110 @@
+/** Starts processes as dedicated unprivileged users. The processes exit with this one, however it terminates. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chownSync,
+  closeSync,
+  fchownSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+import type { Launcher, ProcessSpec, RunningProcess } from './supervisor.js';
+import { STARTING } from '../state/told.js';
+
+const run = promisify(execFile);
+const reloadDeadlineMs = 10_000;
+
+export class ProcessLauncher implements Launcher {
+  constructor(
+    /** Each process has a subdirectory of this directory, named after it. */
+    private readonly folder: string,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  writeFiles({ name, user, files }: ProcessSpec): void {
+    const own = path.join(this.folder, name);
+    mkdirSync(own, { recursive: true, mode: 0o700 });
+    const owner = user === undefined ? undefined : lookupUser(user);
+    // The file of a setting that was removed may hold a key.
+    for (const file of readdirSync(own))
+      if (file.startsWith('setting-') && !(file in files)) rmSync(path.join(own, file), { force: true });
+    for (const [file, text] of Object.entries(files)) {
+      const whole = path.join(own, file);
+      // The directory's owner could have placed a symlink here, which root would follow.
+      rmSync(whole, { force: true });
+      const fd = openSync(whole, 'wx', 0o600);
+      writeFileSync(fd, text);
+      if (owner) fchownSync(fd, owner.uid, owner.gid);
+      closeSync(fd);
+    }
+    if (owner) chownSync(own, owner.uid, owner.gid);
+  }
+
+  start(program: ProcessSpec): RunningProcess {
+    this.log(`${program.name}: ${STARTING}`);
+    try {
+      this.writeFiles(program);
+    } catch (error) {
+      // A full disk must not stop the other processes. The supervisor retries this one.
+      return { exited: Promise.resolve((error as Error).message), kill: () => {}, reload: async () => {} };
+    }
+    const [command, ...args] = withUser(program);
+    const child = spawn(command!, args, {
+      cwd: path.join(this.folder, program.name),
+      detached: true, // Ctrl-C must reach only this process, which stops the others in order.
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    for (const stream of [child.stdout, child.stderr])
+      createInterface(stream).on('line', (line) => this.log(`${program.name}: ${line}`));
+    return {
+      exited: waitForExit(child),
+      kill: (signal) => void child.kill(signal),
+      reload: (changed) => reload(child, changed),
+    };
+  }
+}
+
+/** setpriv execs the command, so signals reach the process directly. */
+function withUser({ user, command, args }: ProcessSpec): readonly string[] {
+  if (process.getuid?.() !== 0) return [command, ...args];
+  const fewer = ['--clear-groups', '--no-new-privs', '--inh-caps=-all', '--bounding-set=-all'];
+  const asUser = user === undefined ? [] : ['--reuid', user, '--regid', user, ...fewer];
+  return ['setpriv', ...asUser, '--pdeathsig', 'TERM', command, ...args];
+}
+
+async function waitForExit(child: ChildProcess): Promise<string> {
+  try {
+    const [code, signal] = await once(child, 'exit');
+    return signal === null ? `code ${code}` : String(signal);
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+async function reload(child: ChildProcess, { reload: how }: ProcessSpec): Promise<void> {
+  if (how === 'SIGHUP') return void child.kill(how);
+  const [command, ...args] = how ?? [];
+  if (command !== undefined) await run(command, args, { timeout: reloadDeadlineMs });
+}
+
+/** Throws one line if the user does not exist. */
+function lookupUser(name: string): { uid: number; gid: number } {
+  const [, , uid, gid] = userLine(name)?.split(':') ?? [];
+  if (uid === undefined)
+    throw new Error(`user ${name} does not exist: it is created by \`troupe init\` and \`troupe join\``);
+  return { uid: Number(uid), gid: Number(gid) };
+}
+
+export const userExists = (name: string): boolean => userLine(name) !== undefined;
+
+const userLine = (name: string): string | undefined =>
+  readFileSync('/etc/passwd', 'utf8')
+    .split('\n')
+    .find((line) => line.startsWith(`${name}:`));

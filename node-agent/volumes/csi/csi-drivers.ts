@@ -1,0 +1,72 @@
+/** Tracks the CSI drivers on this node and reports them to the API. */
+import type { Clock, Timer } from '../../../runtime/process/clock.js';
+import type { Logger } from '../../../runtime/process/logger.js';
+import { GrpcClient } from '../../../runtime/grpc/grpc-client.js';
+import { VolumeError } from '../pod-volumes.js';
+import { CsiDriver } from './csi-driver.js';
+import type { ToldDrivers } from './node-plugins.js';
+import type { PluginKind } from './plugin-registry.js';
+
+const TELL_AGAIN_MS = 10_000;
+/** Drivers are reported again periodically, because deleting the Node also deletes that information. */
+const REMIND_MS = 300_000;
+
+export class CsiDrivers implements PluginKind {
+  readonly #drivers = new Map<string, CsiDriver>();
+  #telling: Timer | undefined;
+  #isStopped = false;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly logger: Logger,
+    private readonly tell: (drivers: ToldDrivers) => Promise<void>,
+  ) {}
+
+  /** Throws VolumeError if the driver is not registered (yet). */
+  get(name: string): CsiDriver {
+    const driver = this.#drivers.get(name);
+    if (driver) return driver;
+    throw new VolumeError(`driver name ${name} not found in the list of registered CSI drivers`);
+  }
+
+  async add(name: string, endpoint: string, versions: readonly string[]): Promise<void> {
+    if (!versions.some((version) => /^v?1(\.|$)/.test(version)))
+      throw new Error(`driver ${name} supports CSI versions ${versions.join(', ')}, but this node requires 1.x`);
+    const client = new GrpcClient(endpoint, this.clock);
+    const driver = await CsiDriver.meet(name, client).catch((error: unknown) => {
+      client.close();
+      throw error;
+    });
+    this.#drivers.get(name)?.close();
+    this.#drivers.set(name, driver);
+    await this.#tellAll();
+  }
+
+  remove(name: string): void {
+    this.#drivers.get(name)?.close();
+    this.#drivers.delete(name);
+    void this.#tellAll();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#telling?.cancel();
+    for (const driver of this.#drivers.values()) driver.close();
+  }
+
+  /** Never rejects: pods can use the drivers even while the API is unreachable. */
+  async #tellAll(): Promise<void> {
+    this.#telling?.cancel();
+    const all = [...this.#drivers.values()];
+    const topology = Object.assign({}, ...all.map((driver) => driver.topology)) as Record<string, string>;
+    let againMs = REMIND_MS;
+    try {
+      await this.tell({ drivers: all.map(({ node }) => node), topology });
+    } catch (error) {
+      this.logger.warn({ error: (error as Error).message }, 'failed to report CSI drivers to the API; will retry');
+      againMs = TELL_AGAIN_MS;
+    }
+    this.#telling?.cancel();
+    if (!this.#isStopped) this.#telling = this.clock.after(againMs, () => void this.#tellAll());
+  }
+}

@@ -1,0 +1,34 @@
+/** Builds the CSI requests that mount a volume. Pure. */
+import type { CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import { capabilityOf, type CsiVolume } from './csi-volume.js';
+
+export interface Mounting {
+  readonly volume: CsiVolume;
+  readonly facts: CsiFacts;
+  /** Values of `nodeCapabilities`. */
+  readonly can: ReadonlySet<number>;
+  /** The pod's fsGroup, which gets write access. */
+  readonly gid?: number | undefined;
+  /** Absent if the driver does not stage volumes. */
+  readonly stagingPath?: string | undefined;
+}
+
+const commonOf = ({ volume, facts, can, gid, stagingPath }: Mounting) => ({
+  volumeId: volume.handle,
+  publishContext: facts.attachment?.metadata,
+  stagingPath,
+  capability: capabilityOf(volume, can, gid),
+});
+
+export const stageRequest = (mounting: Mounting) => ({
+  ...commonOf(mounting),
+  secrets: mounting.facts.secrets.stage,
+  context: mounting.volume.attributes,
+});
+
+/** `podContext` is the result of `volumeContext`. */
+export const publishRequest = (
+  mounting: Mounting,
+  targetPath: string,
+  told: { readonly context: Readonly<Record<string, string>>; readonly secrets: Readonly<Record<string, string>> },
+) => ({ ...commonOf(mounting), targetPath, isReadOnly: mounting.volume.isReadOnly, ...told });

@@ -1,0 +1,193 @@
+/**
+ * Mounts CSI volumes for pods. A volume is staged once per node if the driver requires it, published for each pod, and
+ * torn down in reverse order by the same driver, since only the driver knows what it did. Mounts stay in place while
+ * the agent or the driver is down.
+ */
+import { rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { type Clock, sleep } from '../../../runtime/process/clock.js';
+import { volumeInUse } from '../../../schemas/kinds/storage/attachments.js';
+import type { CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import type { Pod } from '../../../schemas/meta/object.js';
+import type { RootWork } from '../../root-work/root-tasks.js';
+import type { FsGroup } from '../fs-group.js';
+import { isMounted } from '../mounts.js';
+import { VolumeError } from '../pod-volumes.js';
+import { toldIfSlow } from '../slow-ownership.js';
+import type { CsiDriver } from './csi-driver.js';
+import { expandVolume, nodeCan, publishVolume, unpublishVolume } from './csi-messages.js';
+import { publishRequest } from './csi-requests.js';
+import { capabilityOf, type CsiVolume, hasGrown, hasOwnGroup, whyNotOfSort } from './csi-volume.js';
+import { type MountRecord, MountRecords, removeEmpty } from './mount-records.js';
+import { type Known, knownOf, StagedVolumes } from './staged-volumes.js';
+import { volumeContext } from './volume-context.js';
+import { Turns } from '../../turns.js';
+
+export interface CsiVolumesParts {
+  /** The kubelet directory. */
+  readonly root: string;
+  /** Throws VolumeError if the driver is not registered. */
+  readonly driver: (name: string) => CsiDriver;
+  readonly asRoot: RootWork;
+  readonly clock: Clock;
+  /** Identifies the machine's current boot. */
+  readonly bootId: string;
+}
+
+const ATTACH_POLL_MS = 500;
+const ATTACH_TRIES_MAX = 20;
+
+/** Reads and updates the API objects of one volume. */
+export interface CsiSources {
+  facts(): Promise<CsiFacts>;
+  token(audience: string, expirationSeconds: number): Promise<{ token: string; expiresAtMs: number }>;
+  /** Reports that the filesystem has been resized to the volume's size. */
+  grown(): Promise<void>;
+  /** Reports that the pod is waiting for a slow change of ownership. */
+  ownershipIsSlow(): void;
+}
+
+/** The volume's name in a Node's `status.volumesInUse`. */
+const uniqueName = ({ driverName, volumeHandle }: Known): string => volumeInUse(driverName, volumeHandle);
+
+export class CsiVolumes {
+  readonly #records: MountRecords;
+  readonly #staged: StagedVolumes;
+  readonly #turns = new Turns();
+  /** Unique volume names by mount directory. */
+  readonly #inUse = new Map<string, string>();
+
+  constructor(private readonly parts: CsiVolumesParts) {
+    this.#records = new MountRecords(parts.root);
+    this.#staged = new StagedVolumes(parts.root, parts.bootId, this.#records);
+  }
+
+  /** Loads the mount records that an earlier agent left. */
+  async open(): Promise<void> {
+    for (const [place, record] of await this.#records.all()) this.#inUse.set(place, uniqueName(record));
+  }
+
+  /** The volumes that must not be detached. */
+  get inUse(): readonly string[] {
+    return [...new Set(this.#inUse.values())].sort();
+  }
+
+  /**
+   * Whether the volume was fully set up since the last boot, so that no driver call is needed. `path` is the result of
+   * `setUp`.
+   */
+  async isSetUp(path: string): Promise<boolean> {
+    return (await this.#records.read(dirname(path)))?.doneIn === this.parts.bootId;
+  }
+
+  /** Returns the path of the mounted directory or device. Throws VolumeError or GrpcError. */
+  setUp(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<string> {
+    const place = this.#records.placeOf(pod.metadata.uid, volume.name);
+    const target = join(place, 'mount');
+    return this.#turns.take(uniqueName(knownOf(volume)), async () => {
+      if (await this.isSetUp(target)) return target;
+      const driver = this.parts.driver(volume.driver);
+      const facts = await this.#factsOnceAttached(sources);
+      const why = whyNotOfSort(volume, facts.driver) ?? whyNotAttached(facts);
+      if (why) throw new VolumeError(why);
+      const record = recordOf(volume);
+      await this.#records.write(place, record);
+      this.#inUse.set(place, uniqueName(record));
+      await this.#staged.stage(driver, volume, facts, group);
+      await this.#publish(driver, pod, volume, target, facts, sources, group);
+      if (group && !driver.can.has(nodeCan.setGroup) && hasOwnGroup(volume, facts.driver?.fsGroupPolicy))
+        await toldIfSlow(this.parts.asRoot({ kind: 'group', path: target, group }), this.parts.clock, () =>
+          sources.ownershipIsSlow(),
+        );
+      await this.#records.write(place, { ...record, doneIn: this.parts.bootId });
+      return target;
+    });
+  }
+
+  /**
+   * Republishes the volume if the driver requires it, and resizes the filesystem after an expansion. A failure leaves
+   * everything as it was.
+   */
+  async refresh(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<void> {
+    const target = join(this.#records.placeOf(pod.metadata.uid, volume.name), 'mount');
+    await this.#turns.take(uniqueName(knownOf(volume)), async () => {
+      if (!(await this.isSetUp(target))) return;
+      const driver = this.parts.driver(volume.driver);
+      const facts = await sources.facts();
+      if (facts.driver?.requiresRepublish) await this.#publish(driver, pod, volume, target, facts, sources, group);
+      if (!hasGrown(volume, facts) || !driver.can.has(nodeCan.expand)) return;
+      await driver.call(expandVolume, {
+        volumeId: volume.handle,
+        path: target,
+        range: { requiredBytes: volume.bytes },
+        stagingPath: this.#staged.pathOf(driver, volume),
+        capability: capabilityOf(volume, driver.can, undefined),
+        secrets: facts.secrets.expand,
+      });
+      await sources.grown();
+    });
+  }
+
+  /** Tears down all CSI volumes of a pod. Throws VolumeError or GrpcError, and can then be retried. */
+  async tearDown(podUid: string): Promise<void> {
+    for (const place of await this.#records.ofPod(podUid)) {
+      const record = await this.#records.read(place);
+      if (record) await this.#turns.take(uniqueName(record), () => this.#undo(place, record));
+      else await this.#records.remove(place); // The agent was killed before it called the driver.
+    }
+    await this.#records.forgetPod(podUid);
+  }
+
+  /** Waits for the attachment. Sidecars attach within seconds, so reporting an error at once would be a false alarm. */
+  async #factsOnceAttached(sources: CsiSources): Promise<CsiFacts> {
+    for (let tries = 1; ; tries++) {
+      const facts = await sources.facts();
+      if (tries === ATTACH_TRIES_MAX || whyNotAttached(facts) === undefined || facts.attachment?.error) return facts;
+      await sleep(this.parts.clock, ATTACH_POLL_MS);
+    }
+  }
+
+  async #publish(
+    driver: CsiDriver,
+    pod: Pod,
+    volume: CsiVolume,
+    targetPath: string,
+    facts: CsiFacts,
+    sources: CsiSources,
+    group: FsGroup | undefined,
+  ): Promise<void> {
+    const stagingPath = this.#staged.pathOf(driver, volume);
+    const mounting = { volume, facts, can: driver.can, gid: group?.gid, stagingPath };
+    const told = await volumeContext(pod, volume, facts, sources);
+    await driver.call(publishVolume, publishRequest(mounting, targetPath, told));
+  }
+
+  async #undo(place: string, record: MountRecord): Promise<void> {
+    const driver = this.parts.driver(record.driverName);
+    const target = join(place, 'mount');
+    await driver.call(unpublishVolume, { volumeId: record.volumeHandle, targetPath: target });
+    if (await isMounted(target))
+      throw new VolumeError(`driver ${record.driverName} left ${target} mounted after NodeUnpublishVolume`);
+    // Drivers should remove the target, but not all do.
+    await rm(target, { force: true }).catch(() => removeEmpty(target));
+    if (!(await this.#isUsedElsewhere(place, record))) await this.#staged.unstage(driver, record);
+    await this.#records.remove(place);
+    this.#inUse.delete(place);
+  }
+
+  async #isUsedElsewhere(place: string, record: Known): Promise<boolean> {
+    const others = [...(await this.#records.all())].filter(([each]) => each !== place);
+    return others.some(([, other]) => uniqueName(other) === uniqueName(record));
+  }
+}
+
+const recordOf = (volume: CsiVolume): MountRecord => ({
+  ...knownOf(volume),
+  specVolID: volume.name,
+  volumeLifecycleMode: volume.isInline ? 'Ephemeral' : 'Persistent',
+});
+
+function whyNotAttached({ attachment }: CsiFacts): string | undefined {
+  if (!attachment || attachment.attached) return undefined;
+  return attachment.error ? `failed to attach volume: ${attachment.error}` : 'volume is not attached to this node yet';
+}

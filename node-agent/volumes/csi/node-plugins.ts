@@ -1,0 +1,94 @@
+/**
+ * The node's CSI and device plugins. Nothing is loaded and the machine is not modified until a pod first mounts the
+ * kubelet directory.
+ */
+import type { Clock } from '../../../runtime/process/clock.js';
+import type { Logger } from '../../../runtime/process/logger.js';
+import type { NodeUpProtocol } from '../../../schemas/messages/node-link.js';
+import type { RootWork } from '../../root-work/root-tasks.js';
+import type { DevicePlugins } from '../../devices/device-plugins.js';
+import type { CsiVolumes } from './csi-volumes.js';
+import { isFolderOf, kubeletFolder } from './kubelet-folder.js';
+import type { OpenPlugins } from './open-plugins.js';
+
+export type ToldDrivers = Parameters<NodeUpProtocol['storageDrivers']>[0];
+
+export interface NodePluginsParts {
+  /** The cluster's data directory, which identifies the owner of the kubelet directory. */
+  readonly dataFolder: string;
+  /** Defaults to the kubelet directory. */
+  readonly root?: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly asRoot: RootWork;
+  readonly bootId: string;
+  /** Reports the registered CSI drivers to the API. Throws on failure. */
+  readonly tell: (drivers: ToldDrivers) => Promise<void>;
+}
+
+export class NodePlugins {
+  readonly #root: string;
+  #opening: Promise<OpenPlugins> | undefined;
+  #open: OpenPlugins | undefined;
+  #whyOff = '';
+
+  constructor(private readonly parts: NodePluginsParts) {
+    this.#root = parts.root ?? kubeletFolder;
+  }
+
+  /** Resumes the plugins if an earlier agent claimed the kubelet directory. */
+  async resume(): Promise<void> {
+    if (await isFolderOf(this.#root, this.parts.dataFolder)) await this.#opened().catch(() => {});
+  }
+
+  /**
+   * Called when a pod mounts this host path, in case the pod is a plugin. The mount proceeds even if plugins cannot be
+   * enabled, since other software uses the path too.
+   */
+  async wanted(path: string): Promise<void> {
+    if (path !== this.#root && !path.startsWith(`${this.#root}/`)) return;
+    if (path.startsWith(`${this.#root}/seccomp`)) return;
+    await this.#opened().catch(() => {});
+  }
+
+  /** Undefined until plugins are enabled. */
+  get volumes(): CsiVolumes | undefined {
+    return this.#open?.volumes;
+  }
+
+  /** For the node status. Undefined until plugins are enabled. */
+  get volumesInUse(): readonly string[] | undefined {
+    return this.#open?.volumes.inUse;
+  }
+
+  get devices(): DevicePlugins | undefined {
+    return this.#open?.devices;
+  }
+
+  /** Releases a pod's CSI volumes and devices. Can be retried after a failure. */
+  async leave(podUid: string): Promise<void> {
+    await this.#open?.volumes.tearDown(podUid);
+    await this.#open?.devices.forget(podUid);
+  }
+
+  stop(): void {
+    this.#open?.stop();
+  }
+
+  #opened(): Promise<OpenPlugins> {
+    this.#opening ??= this.#start().catch((error: Error) => {
+      this.#opening = undefined;
+      if (error.message !== this.#whyOff)
+        this.parts.logger.warn({ why: error.message }, 'failed to enable CSI and device plugins');
+      this.#whyOff = error.message;
+      throw error;
+    });
+    return this.#opening;
+  }
+
+  async #start(): Promise<OpenPlugins> {
+    const { OpenPlugins: Plugins } = await import('./open-plugins.js');
+    this.#open = await Plugins.open(this.#root, this.parts);
+    return this.#open;
+  }
+}

@@ -1,0 +1,38 @@
+/** The running plugin support of a node that owns the kubelet directory. */
+import { join } from 'node:path';
+import { DevicePlugins } from '../../devices/device-plugins.js';
+import { CsiDrivers } from './csi-drivers.js';
+import { CsiVolumes } from './csi-volumes.js';
+import { takeKubeletFolder } from './kubelet-folder.js';
+import type { NodePluginsParts } from './node-plugins.js';
+import { PluginRegistry } from './plugin-registry.js';
+
+export class OpenPlugins {
+  private constructor(
+    readonly volumes: CsiVolumes,
+    readonly devices: DevicePlugins,
+    private readonly drivers: CsiDrivers,
+    private readonly registry: PluginRegistry,
+  ) {}
+
+  /** Existing plugins register shortly afterwards. Throws if the directory cannot be claimed. */
+  static async open(root: string, parts: NodePluginsParts): Promise<OpenPlugins> {
+    const { clock, logger, asRoot, bootId, tell, dataFolder } = parts;
+    await takeKubeletFolder(root, dataFolder);
+    const drivers = new CsiDrivers(clock, logger, tell);
+    const volumes = new CsiVolumes({ root, asRoot, clock, bootId, driver: (name) => drivers.get(name) });
+    await volumes.open();
+    const devices = new DevicePlugins(join(root, 'device-plugins'), clock);
+    await devices.open();
+    const kinds = { CSIPlugin: drivers, DevicePlugin: devices };
+    const registry = new PluginRegistry(join(root, 'plugins_registry'), kinds, clock, logger);
+    void registry.start();
+    return new OpenPlugins(volumes, devices, drivers, registry);
+  }
+
+  stop(): void {
+    this.registry.stop();
+    this.drivers.stop();
+    this.devices.stop();
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Volumes that drivers stage once per node before they are published to pods. Each has a record, which is written first
+ * and removed last.
+ */
+import { createHash } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import type { FsGroup } from '../fs-group.js';
+import { isMounted } from '../mounts.js';
+import { VolumeError } from '../pod-volumes.js';
+import type { CsiDriver } from './csi-driver.js';
+import { stageVolume, unstageVolume } from './csi-messages.js';
+import { stageRequest } from './csi-requests.js';
+import type { CsiVolume } from './csi-volume.js';
+import { type MountRecord, type MountRecords, removeEmpty } from './mount-records.js';
+
+/** Identifies a volume to its driver. */
+export type Known = Pick<MountRecord, 'driverName' | 'volumeHandle'>;
+
+export const knownOf = ({ driver, handle }: CsiVolume): Known => ({ driverName: driver, volumeHandle: handle });
+
+const PLACE = 'globalmount';
+
+export class StagedVolumes {
+  constructor(
+    /** The kubelet directory. */
+    private readonly root: string,
+    private readonly bootId: string,
+    private readonly records: MountRecords,
+  ) {}
+
+  /** Returns the staging path, or undefined if the volume is not staged. */
+  pathOf(driver: Pick<CsiDriver, 'stages'>, volume: CsiVolume): string | undefined {
+    return volume.isInline || !driver.stages ? undefined : join(this.#folderOf(knownOf(volume)), PLACE);
+  }
+
+  /** Does nothing if the volume is already staged. Throws GrpcError. */
+  async stage(driver: CsiDriver, volume: CsiVolume, facts: CsiFacts, group: FsGroup | undefined): Promise<void> {
+    const stagingPath = this.pathOf(driver, volume);
+    if (stagingPath === undefined) return;
+    const folder = dirname(stagingPath);
+    if ((await this.records.read(folder))?.doneIn === this.bootId) return;
+    const record = knownOf(volume);
+    await this.records.write(folder, record);
+    await mkdir(stagingPath, { recursive: true, mode: 0o750 });
+    await driver.call(stageVolume, stageRequest({ volume, facts, can: driver.can, gid: group?.gid, stagingPath }));
+    await this.records.write(folder, { ...record, doneIn: this.bootId });
+  }
+
+  /** Idempotent. Throws VolumeError or GrpcError. */
+  async unstage(driver: CsiDriver, record: Known): Promise<void> {
+    const folder = this.#folderOf(record);
+    if (!(await this.records.read(folder))) return;
+    const stagingPath = join(folder, PLACE);
+    await driver.call(unstageVolume, { volumeId: record.volumeHandle, stagingPath });
+    if (await isMounted(stagingPath))
+      throw new VolumeError(`driver ${record.driverName} left ${stagingPath} mounted after NodeUnstageVolume`);
+    await removeEmpty(stagingPath);
+    await this.records.remove(folder);
+  }
+
+  #folderOf({ driverName, volumeHandle }: Known): string {
+    const name = createHash('sha256').update(volumeHandle).digest('hex');
+    return join(this.root, 'plugins/kubernetes.io/csi', driverName, name);
+  }
+}

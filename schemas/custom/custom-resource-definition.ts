@@ -1,0 +1,98 @@
+/** apiextensions.k8s.io/v1 CustomResourceDefinition. What it makes of objects is in ../custom. */
+import type { CustomResourceDefinition } from './definition.js';
+import { changedDefinitionErrors, newDefinitionErrors } from './definition-rules.js';
+import { doomedDefinition } from './terminating.js';
+import { checkNames } from './name-rules.js';
+import { unknownFormats } from './unknown-formats.js';
+import type { FieldError } from '../errors.js';
+import { column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../kinds/define-kind.js';
+import type { Input } from '../kinds/input.js';
+import { STATUS } from '../kinds/pod/pod-path.js';
+
+interface Versioned {
+  readonly spec?: { readonly versions?: readonly { readonly name?: string; readonly storage?: boolean }[] };
+}
+
+/** Also before there are defaults. */
+function storageVersionOf({ spec }: Versioned): string | undefined {
+  return spec?.versions?.find(({ storage }) => storage)?.name;
+}
+
+/** With the version that is stored now among those that ever were. */
+function storedVersions(definition: Versioned, before: readonly string[] = []): readonly string[] {
+  const stored = storageVersionOf(definition);
+  return stored === undefined || before.includes(stored) ? before : [...before, stored];
+}
+
+/** The rules that prepare a write replace its `spec` or `status`. */
+type WritableDefinition = { -readonly [Field in keyof CustomResourceDefinition]: CustomResourceDefinition[Field] };
+
+function applyDefaults(definition: Input<Pick<CustomResourceDefinition, 'spec' | 'status'>>): void {
+  const spec = (definition.spec ??= {});
+  spec.names ??= {};
+  spec.versions ??= [];
+  for (const version of spec.versions) version.name ??= '';
+  const { names } = spec;
+  names.singular ||= names.kind?.toLowerCase();
+  if (names.kind) names.listKind ||= `${names.kind}List`;
+  spec.conversion ??= { strategy: 'None' };
+  const service = spec.conversion.webhook?.clientConfig?.service;
+  if (service) service.port ??= 443;
+  definition.status ??= {};
+  if (!definition.status.storedVersions?.length) definition.status.storedVersions = storedVersions(definition);
+}
+
+function validateStatusUpdate({ status }: CustomResourceDefinition): FieldError[] {
+  const errors: FieldError[] = [];
+  checkNames(errors, status?.acceptedNames ?? {}, STATUS.child('acceptedNames'));
+  return errors;
+}
+
+/** Kubernetes warns of an unknown format only once, when it is new. */
+function warningsOf(definition: CustomResourceDefinition, previous?: CustomResourceDefinition): string[] {
+  const known = previous ? unknownFormats(previous) : [];
+  const formats = unknownFormats(definition).filter((format) => !known.includes(format));
+  return formats.map((format) => `unrecognized format ${JSON.stringify(format)}`);
+}
+
+export const customResourceDefinition = defineKind<WritableDefinition>({
+  group: 'apiextensions.k8s.io',
+  version: 'v1',
+  kind: 'CustomResourceDefinition',
+  plural: 'customresourcedefinitions',
+  shortNames: ['crd', 'crds'],
+  categories: ['api-extensions'],
+  namespaced: false,
+  subresources: [{ name: 'status', kind: 'CustomResourceDefinition', verbs: STATUS_VERBS }],
+  schema: 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition',
+  hasGeneration: true,
+  requiresResourceVersionOnUpdate: true,
+
+  applyDefaults,
+  prepareForCreate(definition) {
+    definition.status = {
+      acceptedNames: { kind: '', plural: '' },
+      conditions: [],
+      storedVersions: storedVersions(definition),
+    };
+  },
+  targetRules: {
+    '': {
+      prepare(next, previous) {
+        const status = previous.status ?? {};
+        next.status = { ...status, storedVersions: storedVersions(next, status.storedVersions) };
+      },
+      validate: changedDefinitionErrors,
+    },
+  },
+  prepareForStatusUpdate(next, previous) {
+    next.spec = previous.spec;
+  },
+  beginDeletion: doomedDefinition,
+  validate: newDefinitionErrors,
+  validateStatusUpdate,
+  warningsOf,
+
+  columns: [NAME_COLUMN, column('Created At', 'When the definition was created.', 'date')],
+  cells: ({ metadata }) => [metadata.name, metadata.creationTimestamp],
+});

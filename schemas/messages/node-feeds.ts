@@ -1,0 +1,45 @@
+/** The list of all node feeds. node-link-feeds.ts describes how feeds work. */
+import { ingressClassFeed, ingressFeed } from './edge-feeds.js';
+import { edgeNodeFeed } from './edge-node-feed.js';
+import {
+  backendPolicyFeed,
+  gatewayClassFeed,
+  gatewayFeed,
+  grantFeed,
+  listenerSetFeed,
+  namespaceLabelFeed,
+  routeFeeds,
+} from './gateway-feeds.js';
+import { namespaceFeed } from './namespace-feed.js';
+import { podRangesFeed } from './pod-ranges-feed.js';
+import { endsFeed, serviceFeed } from './service-feeds.js';
+import { serviceRangeFeed } from './service-range-feed.js';
+import { zoneFeed } from './zone-feed.js';
+import type { NodeFeed } from './node-link-feeds.js';
+
+/** Maps each RuntimeClass to its container runtime handler. */
+export const runtimeHandlers: NodeFeed<string> = {
+  name: 'runtime-handlers',
+  type: 'runtimeclasses.node.k8s.io',
+  project: ({ handler }) => (typeof handler === 'string' ? handler : undefined),
+};
+
+export const nodeFeeds: readonly NodeFeed<unknown>[] = [
+  runtimeHandlers,
+  serviceFeed,
+  endsFeed,
+  namespaceFeed,
+  zoneFeed,
+  podRangesFeed,
+  serviceRangeFeed,
+  ingressFeed,
+  ingressClassFeed,
+  edgeNodeFeed,
+  gatewayClassFeed,
+  gatewayFeed,
+  listenerSetFeed,
+  backendPolicyFeed,
+  ...routeFeeds,
+  grantFeed,
+  namespaceLabelFeed,
+];

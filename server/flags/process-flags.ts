@@ -1,0 +1,219 @@
+/** The flags of the server processes: `up`, `host`, `gateway` and `node`. A fleet derives its settings from them. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { examples } from '../process/command-line.js';
+import { shownExample } from '../process/installation.js';
+import { evictionDefaults } from './eviction-defaults.js';
+import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './access-flags.js';
+import { withBalancerPool } from './balancer-pool-flag.js';
+import { withEdgeFlags } from './edge-flags.js';
+import { addEncryptionFlag } from './encryption-flag.js';
+import { withNodeGrace } from './node-grace-flag.js';
+import { withNodeRegistration } from './node-registration-flags.js';
+import { withPodRangeFlags } from './pod-range-flags.js';
+import { folderName, upTo, withCertificateYears } from './shared-flags.js';
+
+const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
+const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
+const reservedHelp =
+  'Resources reserved for the system, in addition to the eviction thresholds, e.g. cpu=500m,memory=1Gi';
+const providersHelp = 'CredentialProviderConfig file, for plugins that supply registry credentials';
+const evictionHelp = (byDefault: string) =>
+  `Hard eviction thresholds, as for the kubelet; signals that are not listed are ignored (default: ${byDefault})`;
+const shutdownHelp =
+  'How long a system shutdown waits for pods to terminate, e.g. 30s; requires root and systemd (default: no wait)';
+const dnsHelp =
+  'DNS server for pods: built into the node, or the pods behind kube-system/kube-dns, such as CoreDNS (default: node)';
+const dnsUpstreamHelp =
+  "Upstream DNS servers: ADDRESS, or DOMAIN=ADDRESS for one domain (default: the machine's resolvers)";
+
+const wholeNumber = upTo(10_000);
+const schedulerConfigHelp = 'KubeSchedulerConfiguration file with scheduling profiles (see docs/guides/scheduling.md)';
+
+const serviceRangeHelp =
+  'CIDR for Service addresses in a new cluster (default: 10.96.0.0/12, or another if that overlaps a local network)';
+const secondRangeHelp = 'for dual-stack, add an IPv6 CIDR: 10.96.0.0/12,fd00:10:96::/112';
+const networkHelp = 'Route Service addresses to pods (default: as at the last start; on in a new cluster)';
+const serviceDriverHelp =
+  'Service proxy implementation (default: as at the last start; on a new node, ipvs if the kernel supports it)';
+const edgeHelp =
+  'Run the ingress proxy for Ingresses and Gateways (default: as at the last start; on in a new cluster)';
+const rebalanceHelp = 'Evict pods from overloaded or no longer eligible nodes when a better node has room';
+
+/** Defines `up` without an action. */
+export function defineUp(program: Command): Command {
+  const up = program
+    .command('up', { isDefault: true })
+    .description('Start a single-node cluster, or attach to the one running in the data directory')
+    .option('--data <dir>', 'Data directory for state, certificates and the kubeconfig', folderName, './.troupe')
+    .option(
+      '--api <host:port>',
+      'API listen address; port 0 picks a free port (default: the last port used, else 127.0.0.1:6443 or the next free port)',
+      hostAndPort,
+    )
+    .option('--runtime <name>', 'Container runtime: docker or simulated (default: docker if available)', runtimeName)
+    .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
+    .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
+    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
+    .option('--no-seccomp-default', seccompHelp)
+    .option('--system-reserved <list>', reservedHelp)
+    .option('--image-credential-provider-config <file>', providersHelp)
+    .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
+    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.up))
+    .option('--shutdown-grace-period <duration>', shutdownHelp)
+    .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
+    .option('--dns-upstream <list>', dnsUpstreamHelp)
+    .option('--demo', 'Deploy deploy/examples/hello.yaml and print its URL', false)
+    .option('--yes', 'Install missing packages without asking', false)
+    .option('--bus <url>', 'Use NATS instead of the in-process bus, e.g. nats://127.0.0.1:4222 (requires --store)')
+    .option('--store <url>', 'Use Redis instead of the embedded store, e.g. redis://127.0.0.1:6379 (requires --bus)')
+    .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
+    .option(
+      '--cluster <name>',
+      'Cluster name in kubeconfigs, instead of one derived from the directory; with --bus, also in NATS and Redis',
+      'troupe',
+    )
+    .option('--allow-chaos', 'Allow fault injection with `troupe chaos` (requires --bus)')
+    .option('--scheduler-config <file>', schedulerConfigHelp)
+    .option('--rebalance', rebalanceHelp)
+    .addOption(authorizationOption())
+    .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
+    .option('--service-cidr <ranges>', `${serviceRangeHelp}; ${secondRangeHelp}`)
+    .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
+    .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
+    .option('-d, --detach', 'Run the cluster in the background, and return once it is ready')
+    .option('--kubeconfig-merge', 'Add the cluster to your kubeconfig ($KUBECONFIG or ~/.kube/config)')
+    .addHelpText(
+      'after',
+      examples('up', [
+        '',
+        '--demo',
+        '--runtime simulated --nodes 100',
+        `--nodes 1000 --node-shapes ${shownExample('node-shapes.yaml')}`,
+        '--data /var/lib/troupe --api 0.0.0.0:6443',
+        '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379',
+      ]),
+    );
+  // Added last, because the help lists flags in this order.
+  return addEncryptionFlag(withEdgeFlags(withBalancerPool(withNodeGrace(withAccessFlags(up)))));
+}
+
+/** Named as in kube-apiserver. */
+function authorizationOption(more = ''): Option {
+  const help =
+    'RBAC (default in new clusters) grants access by roles; AlwaysAllow lets every authenticated user and pod do anything';
+  return new Option('--authorization-mode <mode>', help + more).choices(['AlwaysAllow', 'RBAC', 'Node,RBAC']);
+}
+
+/** Adds the flags that every process of a multi-process cluster has. Node agents do not use the store. */
+function ofCluster(command: Command, reachesStore: boolean): Command {
+  command
+    .requiredOption('--bus <url>', 'Comma-separated NATS URLs: nats://[USER@]HOST:4222')
+    .option('--cluster <name>', 'Cluster name in NATS and Redis', 'troupe')
+    .option(
+      '--name <name>',
+      'Process name; must be unique within its role and stable across restarts (default: the hostname)',
+    )
+    .option('--bus-password-file <file>', 'File with the NATS password (or set TROUPE_BUS_PASSWORD)')
+    .option('--bus-nkey-file <file>', 'File with a NATS NKey seed from `troupe rights`, instead of a user and password')
+    .option('--bus-creds-file <file>', 'NATS credentials file, instead of a user and password')
+    .option('--ca-file <file>', 'CA certificate for NATS over TLS (tls://…)')
+    .option('--allow-chaos', 'Allow fault injection with `troupe chaos`, if the cluster was created with this flag');
+  if (reachesStore)
+    addEncryptionFlag(withCertificateYears(command), '; must match on all hosts and gateways')
+      .requiredOption('--store <url>', 'Redis URL: redis://[USER@]HOST:6379[/DB], or rediss:// for TLS')
+      .option('--store-password-file <file>', 'File with the Redis password (or set TROUPE_STORE_PASSWORD)')
+      .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
+      .option(
+        '--durability <level>',
+        'Durability of acknowledged writes: memory, fsync or replicated',
+        durability,
+        'fsync',
+      )
+      .option(
+        '--replicas <count>',
+        'Number of replicas that must confirm each write, with --durability replicated',
+        wholeNumber,
+      );
+  return command;
+}
+
+/** Defines `host` without an action. */
+export function defineHost(program: Command): Command {
+  const host = withBalancerPool(withNodeGrace(withPodRangeFlags(ofCluster(program.command('host'), true))));
+  return withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
+    .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
+    .option('--data <dir>', 'Directory for the log', folderName, './.troupe/host')
+    .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
+    .option('--rebalance', `${rebalanceHelp}; must match on all hosts`)
+    .option('--service-cidr <range>', serviceRangeHelp)
+    .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
+    .addHelpText(
+      'after',
+      examples('host', ['--name host-1 --bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379']),
+    );
+}
+
+/** Defines `gateway` without an action. */
+export function defineGateway(program: Command): Command {
+  return withAccessFlags(ofCluster(program.command('gateway'), true))
+    .description('Run a stateless Kubernetes API server')
+    .option('--data <dir>', 'Directory for the log and the kubeconfig', folderName, './.troupe/gateway')
+    .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', hostAndPort)
+    .option('--service-cidr <ranges>', `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`)
+    .option(
+      '--apiserver-cert-extra-sans <list>',
+      "Additional names and addresses for the serving certificate, such as a load balancer's",
+    )
+    .addOption(authorizationOption('; must match on all gateways'))
+    .addHelpText(
+      'after',
+      examples('gateway', ['--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379 --api 0.0.0.0:6443']),
+    );
+}
+
+/** Defines `node` without an action. */
+export function defineNode(program: Command): Command {
+  return withNodeRegistration(withEdgeFlags(ofCluster(program.command('node'), false)))
+    .description("Run the node agent, which runs this machine's pods")
+    .option('--data <dir>', 'Data directory for pods, volumes and the log', folderName, './.troupe/node')
+    .option('--runtime <name>', 'Container runtime: docker or simulated (default: docker if available)', runtimeName)
+    .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
+    .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
+    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
+    .option('--no-seccomp-default', seccompHelp)
+    .option('--system-reserved <list>', reservedHelp)
+    .option('--image-credential-provider-config <file>', providersHelp)
+    .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
+    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node))
+    .option('--shutdown-grace-period <duration>', shutdownHelp)
+    .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
+    .option('--dns-upstream <list>', dnsUpstreamHelp)
+    .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
+    .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
+    .option('--yes', 'Install missing packages without asking', false)
+    .addHelpText(
+      'after',
+      examples('node', [
+        '--bus nats://10.0.0.1:4222',
+        '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
+      ]),
+    );
+}
+
+function durability(text: string): string {
+  if (!['memory', 'fsync', 'replicated'].includes(text))
+    throw new InvalidArgumentError('Must be memory, fsync or replicated.');
+  return text;
+}
+
+function hostAndPort(text: string): { host: string; port: number } {
+  const match = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text);
+  const port = Number(match?.[3]);
+  if (!match || port > 65_535) throw new InvalidArgumentError('Must be HOST:PORT, such as 127.0.0.1:6443 or [::1]:0.');
+  return { host: match[1] ?? match[2] ?? '', port };
+}
+
+function runtimeName(text: string): string {
+  if (text !== 'docker' && text !== 'simulated') throw new InvalidArgumentError('Must be docker or simulated.');
+  return text;
+}

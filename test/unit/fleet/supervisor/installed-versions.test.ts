@@ -1,0 +1,47 @@
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { InstalledVersions } from '../../../../fleet/supervisor/installed-versions.js';
+
+function aFolder(t: ExecutionContext): string {
+  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-programs-'));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+test.serial('other users can read a kept version whatever the umask is, also one that was closed to them', (t) => {
+  const umask = process.umask(0o077);
+  t.teardown(() => void process.umask(umask));
+  const [installed, data] = [aFolder(t), aFolder(t)];
+  for (const name of ['bundle/main.js', 'bundle/root-worker.js', 'schemas/openapi/generated/types.json']) {
+    const file = path.join(installed, 'build', name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, '');
+  }
+  const keep = () => new InstalledVersions(data).installRunningVersion(path.join(installed, 'build/bundle/main.js'));
+  const names = () => readdirSync(data, { recursive: true, encoding: 'utf8' });
+  const closed = () =>
+    names().filter((name) => {
+      const stats = statSync(path.join(data, name));
+      const needed = stats.isDirectory() ? 0o005 : 0o004;
+      return path.basename(name) !== 'node' && (stats.mode & needed) !== needed;
+    });
+  const version = keep();
+  t.true(names().includes(`programs/${version}/build/schemas/openapi/generated/types.json`));
+  t.deepEqual(closed(), []);
+  chmodSync(path.join(data, 'programs', version, 'build'), 0o700);
+  keep();
+  t.deepEqual(closed(), []);
+});
+
+test.serial('after a version that did not begin, the way back leads where it led before', (t) => {
+  const data = aFolder(t);
+  mkdirSync(path.join(data, 'programs'));
+  const programs = new InstalledVersions(data);
+  for (const version of ['old', 'good']) programs.select(version);
+  const chosen = programs.selection!;
+  programs.select('broken');
+  programs.restoreSelection(chosen);
+  t.deepEqual(programs.selection, { current: 'good', before: 'old' });
+});

@@ -1,0 +1,75 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { cpuWeightOf, type PodCgroup, shareOut } from '../../../../node-agent/cgroups/cgroup-shares.js';
+
+/** A folder that looks like the kernel's: file → its content, and one of each pod that isn't ours. */
+function aMount(t: ExecutionContext, files: Readonly<Record<string, string>>) {
+  const mount = mkdtempSync(path.join(tmpdir(), 'cgroups-'));
+  t.teardown(() => rmSync(mount, { recursive: true }));
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(mount, file)), { recursive: true });
+    writeFileSync(path.join(mount, file), text);
+  }
+  const now = () =>
+    Object.fromEntries(Object.keys(files).map((file) => [file, readFileSync(path.join(mount, file), 'utf8')]));
+  return { mount, now };
+}
+
+const GiB = 1024 ** 3;
+const share = { cpuMillis: 500, cpuMillisMax: 1_000, memoryBytesMax: GiB };
+const free = { cpuMillis: 0, cpuMillisMax: undefined, memoryBytesMax: undefined };
+
+test('on cgroup v1 a pod has its weight and its bounds, and its tier weighs as all pods in it, also those of others', async (t) => {
+  const { mount, now } = aMount(t, {
+    'cpu/troupe/burstable/cpu.shares': '1024',
+    'cpu/troupe/burstable/pod1/cpu.shares': '1024',
+    'cpu/troupe/burstable/pod1/cpu.cfs_quota_us': '-1',
+    'cpu/troupe/burstable/of-others/cpu.shares': '256\n',
+    'memory/troupe/burstable/pod1/memory.limit_in_bytes': '9223372036854771712',
+    'cpu/troupe/besteffort/cpu.shares': '1024',
+    'cpu/troupe/besteffort/pod2/cpu.shares': '1024',
+  });
+  const pods: PodCgroup[] = [
+    { parent: '/troupe/burstable/pod1', share },
+    { parent: '/troupe/besteffort/pod2', share: free },
+    { parent: '/troupe/burstable/gone', share },
+  ];
+  await shareOut(pods, mount);
+  t.deepEqual(now(), {
+    'cpu/troupe/burstable/cpu.shares': '768',
+    'cpu/troupe/burstable/pod1/cpu.shares': '512',
+    'cpu/troupe/burstable/pod1/cpu.cfs_quota_us': '100000',
+    'cpu/troupe/burstable/of-others/cpu.shares': '256\n',
+    'memory/troupe/burstable/pod1/memory.limit_in_bytes': String(GiB),
+    'cpu/troupe/besteffort/cpu.shares': '2',
+    'cpu/troupe/besteffort/pod2/cpu.shares': '2',
+  });
+});
+
+test('on cgroup v2 with systemd the same is said in weights, and containers are killed as a whole', async (t) => {
+  const tier = 'troupe.slice/troupe-burstable.slice';
+  const pod = `${tier}/troupe-burstable-podu_1.slice`;
+  const { mount, now } = aMount(t, {
+    'cgroup.controllers': 'cpu memory',
+    [`${tier}/cpu.weight`]: '100',
+    [`${pod}/cpu.weight`]: '100',
+    [`${pod}/cpu.max`]: 'max 100000',
+    [`${pod}/memory.max`]: 'max',
+    [`${pod}/docker-1.scope/memory.oom.group`]: '0',
+  });
+  await shareOut([{ parent: 'troupe-burstable-podu_1.slice', share }], mount);
+  t.deepEqual(now(), {
+    'cgroup.controllers': 'cpu memory',
+    [`${tier}/cpu.weight`]: '59',
+    [`${pod}/cpu.weight`]: '59',
+    [`${pod}/cpu.max`]: '100000 100000',
+    [`${pod}/memory.max`]: String(GiB),
+    [`${pod}/docker-1.scope/memory.oom.group`]: '1',
+  });
+});
+
+test('weights of cgroup v2 are those of the container runtimes', (t) => {
+  t.deepEqual([0, 2, 102, 512, 1_024, 4_096, 262_144].map(cpuWeightOf), [1, 1, 17, 59, 100, 303, 10_000]);
+});
