@@ -11,6 +11,7 @@ if [ ! -s "$PGDATA/PG_VERSION" ]; then
   pg_ctl --wait --options="-c listen_addresses=''" start
   createdb --username=postgres "$POSTGRES_DB"
   for script in /docker-entrypoint-initdb.d/*.sql; do
+    [ -e "$script" ] || continue
     psql --username=postgres --dbname="$POSTGRES_DB" --set=ON_ERROR_STOP=1 --file="$script"
   done
   pg_ctl --wait --mode=fast stop

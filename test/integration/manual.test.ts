@@ -1,0 +1,117 @@
+/** Runs the `sh` blocks of the getting-started and installation pages as they are written. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import test, { type ExecutionContext } from 'ava';
+import Docker from 'dockerode';
+import { makeServerImages, whyNoServers } from '../conformance/charts/server-images.js';
+import { whyNoCluster } from '../harness/cluster-processes.js';
+import { findServer } from '../harness/debian-binary.js';
+import { findKubectl } from '../harness/kubectl.js';
+import { installCommand, scriptOf } from '../harness/manual.js';
+import { freePort } from '../harness/nats-server.js';
+import { type OwnMachine, onOwnMachine } from '../harness/own-machine.js';
+import { root } from '../harness/source-rules.js';
+
+const kubectl = findKubectl();
+const whyNoKubectl = kubectl.binary === undefined ? kubectl.why : undefined;
+const haproxy = findServer('haproxy');
+
+/** Removes the clusters that a failed script leaves behind. Detached clusters are not in its process group. */
+const cleanUp = `trap 'for data in .troupe .troupe-large; do
+  if [ -e $data/run.json ]; then troupe down --data $data --purge --yes; fi
+done' EXIT`;
+
+/** Runs a script in a new directory that looks like a checkout, and returns its output. Fails at the first error. */
+async function run(t: ExecutionContext, script: string, machine?: OwnMachine): Promise<string> {
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-manual-'));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  for (const name of ['package.json', 'cli']) symlinkSync(path.join(root, name), path.join(directory, name));
+  const programs = [findServer('nats-server'), findServer('redis-server'), haproxy, kubectl];
+  const directories = programs.flatMap(({ binary }) => (binary === undefined ? [] : path.dirname(binary)));
+  const env = {
+    ...process.env,
+    ...machine?.owner.env,
+    PATH: [installCommand(directory), ...directories, process.env['PATH']].join(':'),
+    KUBECONFIG: '',
+    HOME: directory,
+    no_proxy: '*',
+  };
+  const [command, ...args] = [...(machine?.owner.entering ?? []), 'bash', '-exc', `exec 2>&1\n${cleanUp}\n${script}`];
+  const shell = spawn(command!, args, { cwd: directory, env, detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
+  const kill = () => signalGroup(shell.pid!, 'SIGKILL');
+  process.once('exit', kill);
+  const output = text(shell.stdout);
+  const [code] = await once(shell, 'exit');
+  signalGroup(shell.pid!, 'SIGTERM');
+  const printed = await output; // Resolves when the last background job has exited.
+  process.off('exit', kill);
+  t.is(code, 0, printed);
+  return printed;
+}
+
+function signalGroup(group: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(-group, signal);
+  } catch {
+    // The group has no processes left.
+  }
+}
+
+/** Returns `declare`, or a function that skips the test if there is a reason. */
+const unless = <Declare>(why: string | undefined, declare: Declare) =>
+  why === undefined ? declare : (title: string) => test.skip(`${title} (skipped: ${why})`, () => {});
+
+unless(whyNoKubectl, onOwnMachine)('the quick start runs the demo, survives a crash and scales', async (t, machine) => {
+  const output = await run(t, scriptOf('getting-started/quick-start.md'), machine);
+  t.regex(output, /^hello +\d\/5 /m);
+  t.is(output.match(/deployment "hello" successfully rolled out/g)?.length, 2);
+});
+
+const whyNoTutorial = whyNoKubectl ?? whyNoServers() ?? (haproxy.binary === undefined ? haproxy.why : undefined);
+
+unless(whyNoTutorial, onOwnMachine)("the tutorial's database keeps its data, and HTTPS works", async (t, machine) => {
+  // Tests reach no registry, so Debian's PostgreSQL takes the place of the official image.
+  const docker = new Docker({ socketPath: new URL(machine.owner.env!['DOCKER_HOST']!).pathname });
+  await makeServerImages(docker);
+  await docker.getImage('troupe/test-postgresql:1').tag({ repo: 'postgres', tag: '15' });
+  const output = await run(t, scriptOf('getting-started/first-application.md'), machine);
+  t.regex(output, /^ +42$/m);
+  t.regex(output, /^ok$/m);
+});
+
+unless(whyNoKubectl, onOwnMachine)('one node is installed, shared, restored and uninstalled', async (t, machine) => {
+  const [backUp, restore] = scriptOf('operations/backup-and-restore.md').split(/(?<=troupe up --detach\n)/);
+  const script = [
+    scriptOf('install/single-node.md'),
+    scriptOf('security/rbac.md'),
+    'kubectl --kubeconfig jane.kubeconfig get secrets || true',
+    'kubectl create configmap kept',
+    backUp,
+    'kubectl delete configmap kept',
+    restore,
+    'kubectl get configmap kept',
+    scriptOf('install/uninstall.md'),
+    'test ! -e .troupe',
+  ];
+  const output = await run(t, script.join('\n'), machine);
+  t.regex(output, /User "jane" cannot list resource "secrets"/);
+  t.regex(output, /^kept +0 /m);
+});
+
+test.serial('flags override the configuration file', async (t) => {
+  const output = await run(t, scriptOf('install/configuration.md'));
+  t.is(output.match(/^\S+ +(Not)?Ready /gm)?.length, 5);
+});
+
+unless(whyNoKubectl ?? whyNoCluster(), test.serial)('the manual installation starts two hosts and nodes', async (t) => {
+  let script = scriptOf('install/manual.md');
+  for (const port of new Set(script.match(/(?<=:|port |-p )\d{5}/g)))
+    script = script.replaceAll(port, String(await freePort()));
+  const output = await run(t, script);
+  t.regex(output, /^sim-\d +Ready/m);
+  t.regex(output, /^host-1 +held[^]*^host-2 +held/m);
+});
