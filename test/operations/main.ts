@@ -11,6 +11,7 @@ import { dataDirectory } from './data-directory.js';
 import { earlyWorker } from './early-worker.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
+import { manual } from './manual.js';
 import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
@@ -31,6 +32,7 @@ const stories: Readonly<Record<string, Story>> = {
   'early-worker': earlyWorker,
   formats,
   machines,
+  manual,
   'moving-in': movingIn,
   'moving-volumes': movingVolumes,
   'new-address': newAddress,
@@ -44,6 +46,8 @@ const stories: Readonly<Record<string, Story>> = {
   upgrades,
   'wrong-clock': wrongClock,
 };
+/** The stories that run real containers, and how many machines each needs. */
+const machinesWithDocker: Readonly<Record<string, number>> = { manual: 3, 'moving-volumes': 1 };
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
 async function main(names: readonly string[]): Promise<void> {
@@ -55,7 +59,8 @@ async function main(names: readonly string[]): Promise<void> {
   if (etcd.kind === 'absent') throw new Error(etcd.why);
   for (const name of names.length > 0 ? names : Object.keys(stories)) {
     const lab = await BareLab.start({
-      ...(name === 'moving-volumes' ? { machines: 1, hasEngine: true } : { machines: 4, hasEngine: false }),
+      machines: machinesWithDocker[name] ?? 4,
+      hasEngine: name in machinesWithDocker,
       programFolders: [path.dirname(etcd.binary)],
       ...(['clocks', 'wrong-clock'].includes(name) && { environment: await clocksSetAhead() }),
       onTurn: () => {},

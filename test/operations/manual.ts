@@ -60,7 +60,10 @@ class Terminals {
       const machine = this.lab.machines.find(({ plan }) => plan.name === name);
       assert.ok(machine, `the lab has no machine ${name}`);
       if (command.startsWith('export ')) this.#exports.set(name, command);
-      const output = await this.#runOn(machine, command.replaceAll(manualSubnet, labSubnet).replace('TOKEN', this.#token));
+      const output = await this.#runOn(
+        machine,
+        command.replaceAll(manualSubnet, labSubnet).replace('TOKEN', this.#token),
+      );
       this.#token = /join (troupe1\.\S+)/.exec(output)?.[1] ?? this.#token;
     }
   }

@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import path from 'node:path';
 import { Progress } from '../../server/process/progress.js';
+import { scriptOf } from '../harness/manual.js';
 import { BareDebian, makeDebian } from './bare-debian.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
@@ -21,35 +22,43 @@ interface Way {
 /** How each package comes onto a machine, and what is tried there. */
 const ways: Readonly<Record<string, Way>> = {
   file: {
-    install: async (machine) => machine.copies(packageCalled('troupe-*[0-9]'), 'usr/local/bin/troupe'),
+    install: (machine) => installAsDocumented(machine, 'troupe-*[0-9]', 'Single file'),
     steps: [['main-job.sh']],
   },
   deb: {
     async install(machine) {
       await machine.installs(['iproute2', 'nftables']); // What it depends on.
-      machine.copies(packageCalled('*.deb'), 'root/troupe.deb');
-      await machine.types('apt-get install -y --no-install-recommends /root/troupe.deb');
+      // The machine has no network from which to fetch recommended packages.
+      await machine.types('echo \'APT::Install-Recommends "false";\' > /etc/apt/apt.conf.d/no-recommends');
+      await installAsDocumented(machine, '*.deb', 'Debian package');
     },
-    steps: [['main-job.sh'], ['upgrade.sh', '/root/troupe.deb']],
+    steps: [['main-job.sh'], ['upgrade.sh', '/root/troupe_*.deb']],
   },
   image: {
     async install(machine) {
       await machine.installs(['docker.io', 'docker-compose']);
-      machine.copies(packageCalled('*-image.tar.gz'), 'root/image.tar.gz');
       machine.copies(path.resolve(build, '../deploy/compose'), 'root/compose');
-      await machine.types('systemctl start docker; docker load -i /root/image.tar.gz');
+      await machine.types('systemctl start docker');
+      await installAsDocumented(machine, '*-image.tar.gz', 'Container image');
     },
     steps: [['image.sh'], ['compose.sh', '/root/compose']],
   },
   offline: {
     async install(machine) {
-      machine.copies(packageCalled('*-offline'), 'root/installer');
+      await installAsDocumented(machine, '*-offline', 'Air-gapped installation');
       // What Docker makes at its first start is no trace of Troupe.
-      await machine.types('sh /root/installer; systemctl start docker');
+      await machine.types('systemctl start docker');
     },
     steps: [['life.sh', 'docker'], ['units.sh']],
   },
 };
+
+/** Copies a package to the machine, and runs the commands of that section of the manual. */
+async function installAsDocumented(machine: BareDebian, pattern: string, heading: string): Promise<void> {
+  const file = packageCalled(pattern);
+  machine.copies(file, path.join('root', path.basename(file)));
+  await machine.types(`cd /root\n${scriptOf('install/packages.md', heading)}`);
+}
 
 function packageCalled(pattern: string): string {
   const [file] = globSync(path.join(build, 'packages', pattern));

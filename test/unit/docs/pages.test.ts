@@ -4,78 +4,103 @@ import test from 'ava';
 import { root } from '../../harness/source-rules.js';
 
 const proseCharactersMax = 200;
-/** Written by `npm run docs:api`. */
-const generated = 'docs/reference/api.md';
-const rooms = '{actors,bench,bus,cli,gateway,node-agent,runtime,schemas,test}';
-const written = ['*.md', 'docs/*.md', `${rooms}/**/README.md`, 'deploy/**/README.md'];
+const shipped = 'actors,admission,bus,cli,client,fleet,gateway,networking,node-agent,runtime,schemas,server';
+const directories = `${shipped},bench,test,tools`;
 
 const namesOf = (pattern: string | readonly string[]): string[] => globSync(pattern, { cwd: root }).map(String);
-const pages = namesOf(written).filter((page) => page !== generated);
-const read = (page: string): string => readFileSync(path.join(root, page), 'utf8');
-const withoutCode = (page: string): string => read(page).replaceAll(/^```[^]*?^```$/gm, '');
+const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
+const exists = (file: string): boolean => existsSync(path.join(root, file));
+const withoutCode = (page: string): string => read(page).replaceAll(/^ *```[^]*?^ *```$/gm, '');
+const pages = namesOf(['*.md', `{${directories},deploy,docs}/**/*.md`]);
+const packageJson = JSON.parse(read('package.json')) as { scripts: Record<string, string>; files: string[] };
 
 const headingsOf = (page: string): string[] =>
   [...withoutCode(page).matchAll(/^#+ (.*)$/gm)].map(([, heading]) => heading!);
-/** As GitHub names a heading in links. */
+
+/** Returns the anchor that GitHub generates for a heading. */
 const anchorOf = (heading: string): string =>
   heading
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
     .replaceAll(' ', '-');
 
-test('lines of prose have less than 200 characters', (t) => {
-  t.true(pages.length > 20);
-  for (const page of pages) {
-    const prose = withoutCode(page)
-      .split('\n')
-      .filter((line) => !line.startsWith('|'));
-    t.deepEqual(
-      prose.filter((line) => line.length >= proseCharactersMax),
-      [],
-      page,
-    );
-  }
+/** Returns `FILE: MATCH` for each match whose first group is not valid. */
+const invalidMatches = (files: readonly string[], pattern: RegExp, isValid: (name: string, file: string) => boolean) =>
+  files.flatMap((file) =>
+    [...read(file).matchAll(pattern)].flatMap(([, name]) => (isValid(name!, file) ? [] : `${file}: ${name}`)),
+  );
+
+/** Returns a page's relative links, with paths from the repository's root. */
+const linksOf = (page: string) =>
+  [...withoutCode(page).matchAll(/\]\((?!https?:)([^)]+)\)/g)].map(([, target]) => {
+    const [file, anchor] = target!.split('#');
+    return { page, file: file ? path.join(path.dirname(page), file) : page, anchor };
+  });
+
+test('lines of prose have fewer than 200 characters', (t) => {
+  t.true(pages.length > 50);
+  const lines = pages.flatMap((page) => withoutCode(page).split('\n'));
+  t.deepEqual(
+    lines.filter((line) => !line.startsWith('|') && line.length >= proseCharactersMax),
+    [],
+  );
 });
 
-test('links lead to files and headings that exist', (t) => {
-  for (const page of pages)
-    for (const [link, target] of withoutCode(page).matchAll(/\[[^\]]*\]\((?!https?:)([^)]+)\)/g)) {
-      const [file, anchor] = target!.split('#');
-      const led = file ? path.join(path.dirname(page), file) : page;
-      t.true(existsSync(path.join(root, led)), `${page}: ${link}`);
-      if (anchor) t.true(headingsOf(led).map(anchorOf).includes(anchor), `${page}: ${link}`);
-    }
+test('links point to files and headings that exist', (t) => {
+  const broken = pages
+    .flatMap(linksOf)
+    .filter(({ file, anchor }) => !exists(file) || (anchor && !headingsOf(file).map(anchorOf).includes(anchor)));
+  t.deepEqual(broken, []);
 });
 
-test('every table begins with its head: none is cut in two by a blank line', (t) => {
+test("the manual's index links to every page", (t) => {
+  const linked = new Set(linksOf('docs/README.md').map(({ file }) => file));
+  t.deepEqual(
+    namesOf('docs/**/*.md').filter((page) => !linked.has(page)),
+    ['docs/README.md'],
+  );
+});
+
+test('every table starts with its header, so no blank line splits one', (t) => {
   for (const page of pages)
     for (const [table] of withoutCode(page).matchAll(/^\|.*(?:\n\|.*)*/gm))
       t.regex(table, /^\|.*\n\|[-|: ]+\|/, `${page}: ${table.slice(0, 60)}`);
 });
 
-test('comments that cite the protocol name one of its headings', (t) => {
-  const headings = headingsOf('docs/protocol.md');
-  const cites = namesOf(`${rooms}/**/*.ts`).flatMap((file) =>
-    [...read(file).matchAll(/\(?docs\/protocol\.md, ([A-Z][^).:]+)/g)].map(([, heading]) => ({ file, heading })),
+test('pages that help texts, messages, comments and units cite exist and are in the packages', (t) => {
+  const sources = namesOf([`{${directories}}/**/*.{ts,sh}`, 'deploy/**/*.{yaml,service,env,conf}']);
+  const isPackaged = (page: string) => packageJson.files.some((entry) => `${page}/`.startsWith(`${entry}/`));
+  t.deepEqual(
+    invalidMatches(sources, /\b(docs\/[\w/-]+\.md)/g, (page) => exists(page) && isPackaged(page)),
+    [],
   );
-  t.true(cites.length > 12);
-  for (const { file, heading } of cites) t.true(headings.includes(heading!), `${file}: ${heading}`);
 });
 
-test('scripts and files that the pages name exist', (t) => {
-  const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
-  const files = namesOf(`${rooms}/**/*.*`);
+test('comments that cite the protocol name one of its headings', (t) => {
+  const headings = headingsOf('docs/concepts/protocol.md');
+  const sources = namesOf(`{${directories}}/**/*.ts`);
+  const citation = /docs\/concepts\/protocol\.md, ([A-Z][^).:\n]+)/g;
+  t.true(sources.filter((file) => read(file).match(citation)).length > 5);
+  t.deepEqual(
+    invalidMatches(sources, citation, (heading) => headings.includes(heading)),
+    [],
+  );
+});
+
+test('scripts, files and directories that the pages name exist', (t) => {
+  const files = namesOf(`{${directories}}/**/*.*`);
   const isThere = (name: string, page: string) =>
-    existsSync(path.join(root, name)) ||
-    existsSync(path.join(root, path.dirname(page), name)) ||
-    files.some((file) => file.endsWith(`/${name}`));
-  for (const page of pages) {
-    const text = read(page);
-    for (const [, script] of text.matchAll(/npm run (?:--silent )?([a-z:-]+)/g))
-      t.true(script! in scripts, `${page}: ${script}`);
-    for (const [, name] of text.matchAll(/`([\w-]+(?:\/[\w.-]+)*\.ts)`/g))
-      t.true(isThere(name!, page), `${page}: ${name}`);
-    for (const [, folder] of text.matchAll(/`((?:actors|bus|cli|gateway|node-agent|runtime|schemas|test)\/[\w/-]+)`/g))
-      t.true(isThere(folder!, page), `${page}: ${folder}`);
-  }
+    exists(name) || exists(path.join(path.dirname(page), name)) || files.some((file) => file.endsWith(`/${name}`));
+  const missing = [
+    ...invalidMatches(pages, /npm run (?:--silent )?([a-z:-]+)/g, (script) => script in packageJson.scripts),
+    ...invalidMatches(pages, /`(check:[a-z-]+)[ `]/g, (script) => script in packageJson.scripts),
+    ...invalidMatches(pages, /`([\w-]+(?:\/[\w.-]+)*\.ts)`/g, isThere),
+    ...invalidMatches(pages, new RegExp(`\`((?:${directories.replaceAll(',', '|')})/[\\w/-]+)\``, 'g'), isThere),
+  ];
+  t.deepEqual(missing, []);
+});
+
+test('the installation commands name the current version', (t) => {
+  const { version } = JSON.parse(read('package.json')) as { version: string };
+  t.deepEqual([...new Set(read('docs/install/packages.md').match(/\d+\.\d+\.\d+/g))], [version]);
 });
