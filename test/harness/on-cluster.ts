@@ -4,6 +4,7 @@ import { ensureTestImage, findDocker } from './images.js';
 import { findKubectl } from './kubectl.js';
 import type { KubectlSession } from './kubectl-session.js';
 import { ClusterProcesses, whyNoCluster } from './cluster-processes.js';
+import { rawApi } from './raw-api.js';
 import { removeTroupe, startTroupe, type TroupeOptions, type TroupeProcess } from './troupe-process.js';
 
 /** What tests see of a running Troupe. */
@@ -53,14 +54,29 @@ export async function onCluster(options: TroupeOptions = {}): Promise<OnCluster>
     const namespace = `test-${++count}`;
     test.serial(title, async (t) => {
       const troupe = await running();
-      await troupe.kubectl.ok(`create namespace ${namespace}`);
+      await createNamespace(troupe, namespace);
       try {
         await body(t, { k: troupe.kubectl.in(namespace), namespace, troupe });
       } finally {
-        await troupe.kubectl.ok(`delete namespace ${namespace} --wait=false --ignore-not-found`);
+        await deleteNamespace(troupe, namespace);
       }
     });
   };
+}
+
+async function createNamespace({ kubeconfig }: RunningTroupe, name: string): Promise<void> {
+  const { status, body } = await rawApi(kubeconfig)(
+    'POST',
+    '/api/v1/namespaces',
+    JSON.stringify({ metadata: { name } }),
+  );
+  if (status !== 201) throw new Error(`cannot create namespace ${name}: ${status} ${body.message}`);
+}
+
+/** The test may have deleted it already. */
+async function deleteNamespace({ kubeconfig }: RunningTroupe, name: string): Promise<void> {
+  const { status, body } = await rawApi(kubeconfig)('DELETE', `/api/v1/namespaces/${name}`);
+  if (status >= 300 && status !== 404) throw new Error(`cannot delete namespace ${name}: ${status} ${body.message}`);
 }
 
 async function startShared(options: TroupeOptions): Promise<RunningTroupe> {

@@ -23,7 +23,8 @@ export interface RawOptions {
 
 export type RawApi = (method: string, path: string, body?: string | Buffer, options?: RawOptions) => Promise<RawAnswer>;
 
-export function rawApi(kubeconfigPath: string): RawApi {
+/** `verifyServer: false` is for a server whose clock differs, so that its certificate may not be valid here. */
+export function rawApi(kubeconfigPath: string, { verifyServer = true } = {}): RawApi {
   const { clusters, users } = parse(readFileSync(kubeconfigPath, 'utf8'));
   const bytes = (data: string) => Buffer.from(data, 'base64');
   const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
@@ -36,6 +37,7 @@ export function rawApi(kubeconfigPath: string): RawApi {
         method,
         secureContext: anonymous ? nobody : administrator,
         agent: false as unknown as Agent,
+        rejectUnauthorized: verifyServer,
         signal,
       };
       const sent = request(

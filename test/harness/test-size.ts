@@ -1,6 +1,6 @@
 /** Sweeps and soak tests have a short form for `npm test` and a long form for `npm run check:long`. */
 
-const isLong = Boolean(process.env['TROUPE_TEST_LONG']);
+export const isLong = Boolean(process.env['TROUPE_TEST_LONG']);
 
 export const sized = <T>({ short, long }: { readonly short: T; readonly long: T }): T => (isLong ? long : short);
 

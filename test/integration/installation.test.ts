@@ -7,6 +7,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { KubectlSession } from '../harness/kubectl-session.js';
 import { findKubectl } from '../harness/kubectl.js';
+import { isLong } from '../harness/test-size.js';
 
 const { TROUPE_TEST_INSTALLED: installed = '', TROUPE_TEST_INSTALL_ERROR: failure } = process.env;
 const isThere = Boolean(installed || failure) && findKubectl().binary !== undefined;
@@ -100,13 +101,14 @@ check('a project that installs Troupe runs it, and keeps the Node of its own scr
   t.false(existsSync(path.join(bin, 'node')));
 });
 
-check('a git URL installs the same package, and an ordinary user runs it from there', async (t) => {
-  const [project, fromGit] = ['project', 'from-git'].map((name) =>
-    path.join(installed, name, 'node_modules', 'troupe'),
-  );
-  t.deepEqual(filesIn(fromGit!), filesIn(project!));
-  await runsACluster(t, new User(t, path.join(fromGit!, '..', '.bin', 'troupe'), nobody));
-});
+if (isLong)
+  check('a git URL installs the same package, and an ordinary user runs it from there', async (t) => {
+    const [project, fromGit] = ['project', 'from-git'].map((name) =>
+      path.join(installed, name, 'node_modules', 'troupe'),
+    );
+    t.deepEqual(filesIn(fromGit!), filesIn(project!));
+    await runsACluster(t, new User(t, path.join(fromGit!, '..', '.bin', 'troupe'), nobody));
+  });
 
 check('the package has what runs, and says of everything else that it needs a checkout', async (t) => {
   const folder = path.join(installed, 'project', 'node_modules', 'troupe');

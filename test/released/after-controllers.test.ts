@@ -1,13 +1,14 @@
-import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { whyNoCluster } from '../harness/cluster-processes.js';
-import { startTroupe } from '../harness/troupe-process.js';
+import { waitFor } from '../harness/deadlines.js';
+import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 import { rawApi } from '../harness/raw-api.js';
 import { allObjects } from './all-objects.js';
 import { allowedChangesOf, changesOf } from './changes.js';
+import { dayAfterRecording, whyNoFixedTime } from './fixed-time.js';
 import { objectsOf, releases, type Setting, unpack } from './release.js';
 import { startOn } from './running.js';
 
@@ -28,7 +29,7 @@ const BEGUN: Readonly<Record<string, readonly string[]>> = {
 
 for (const release of releases) {
   for (const setting of ['embedded', 'redis'] as const) {
-    const why = setting === 'redis' ? whyNoCluster() : undefined;
+    const why = whyNoFixedTime ?? (setting === 'redis' ? whyNoCluster() : undefined);
     const title = `controllers change only what they may in what ${release} stored (${setting})`;
     if (why) test.skip(`${title} (skipped: ${why})`, () => {});
     else test(title, (t) => changesOnlyWhatItMay(t, release, setting));
@@ -37,14 +38,18 @@ for (const release of releases) {
 
 async function changesOnlyWhatItMay(t: ExecutionContext, release: string, setting: Setting): Promise<void> {
   const troupe = await startOn(t, release, setting);
+  const expected = BEGUN[release] ?? [];
   await pause(settleMs);
-  const changes = changesOf(objectsOf(release, setting), await allObjects(rawApi(troupe.kubeconfig)));
+  await waitFor(() => begun(troupe.log()).length >= expected.length);
+  const changes = changesOf(
+    objectsOf(release, setting),
+    await allObjects(rawApi(troupe.kubeconfig, { verifyServer: false })),
+  );
   t.true(changes.length > 0, 'nodes have reported since');
   t.deepEqual(
     changes.filter((line) => !allowedChangesOf(release).some(({ change }) => change.test(line))),
     [],
   );
-  const expected = BEGUN[release] ?? [];
   t.deepEqual(begun(troupe.log()), expected);
   await troupe.restartGateway();
   await pause(restartMs);
@@ -58,21 +63,18 @@ function begun(log: string): string[] {
   return told.map(({ msg, count, first }) => `${msg.split(' ')[0]}: ${first.join(' ')}, ${count} in all`).sort();
 }
 
-test("a kubeconfig of a release's time opens the API of today on its data", async (t) => {
+const atFixedTime = whyNoFixedTime ? test.skip : test;
+const skipped = whyNoFixedTime ? ` (skipped: ${whyNoFixedTime})` : '';
+
+atFixedTime(`a kubeconfig of a release's time opens the API of today on its data${skipped}`, async (t) => {
   for (const release of releases) {
     const data = path.join(unpack(release, 'embedded'), 'data');
     const kept = readFileSync(path.join(data, 'admin.kubeconfig'), 'utf8');
-    const troupe = await startTroupe(t, { data });
+    const as = dayAfterRecording(release);
+    const troupe = await startTroupe(t, { data, as });
     const copy = path.join(data, 'kept.kubeconfig');
     writeFileSync(copy, kept.replace(/server: .*/, `server: ${troupe.url}`));
-    // Its client certificate is good for a year; later only the server's side can be tried.
-    const isExpired = clientCertificate(kept).validToDate < new Date();
-    const { status } = await rawApi(copy)('GET', '/api/v1/namespaces/shop', undefined, { anonymous: isExpired });
-    t.is(status, isExpired ? 401 : 200);
+    const { stdout } = await runTroupe(['k', '--kubeconfig', copy, 'get', 'namespace', 'shop', '-o', 'name'], as);
+    t.is(stdout, 'namespace/shop\n');
   }
 });
-
-function clientCertificate(kubeconfig: string): X509Certificate {
-  const [, base64 = ''] = /client-certificate-data: "?([^"\s]+)/.exec(kubeconfig) ?? [];
-  return new X509Certificate(Buffer.from(base64, 'base64'));
-}

@@ -3,8 +3,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { nameOf } from './all-objects.js';
 import type { StoredObject } from './release.js';
 
-/** Around three o'clock in Berlin a CronJob of the release is due. */
-const isNight = /^(02:5|03:0)/.test(new Date().toLocaleTimeString('en-GB', { timeZone: 'Europe/Berlin' }));
 const nightRun = {
   by: 'a CronJob runs when it is due',
   change: /^(Job|Pod|CronJob) shop\/nightly(-\S+ created| status\S*)$/,
@@ -88,7 +86,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
 
 /** 531b6ce only stored CronJobs, so none of its missed runs is made up. A later release's last missed run is. */
 export const allowedChangesOf = (release: string) =>
-  isNight || release !== '531b6ce' ? [...allowedChanges, nightRun] : allowedChanges;
+  release === '531b6ce' ? allowedChanges : [...allowedChanges, nightRun];
 
 export function changesOf(before: readonly StoredObject[], now: ReadonlyMap<string, StoredObject>): string[] {
   // By uid, since one object may be listed in several versions of its API. What has none is not stored.

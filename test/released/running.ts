@@ -3,15 +3,18 @@ import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { NatsServer } from '../harness/nats-server.js';
 import { startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
+import { dayAfterRecording } from './fixed-time.js';
 import { type Setting, unpack } from './release.js';
 import { releasedRedis } from './stores.js';
 
 /** Nothing is left of it after the test. */
 export async function startOn(t: ExecutionContext, release: string, setting: Setting): Promise<TroupeProcess> {
-  if (setting === 'embedded') return startTroupe(t, { data: path.join(unpack(release, 'embedded'), 'data'), nodes: 3 });
+  const as = dayAfterRecording(release);
+  if (setting === 'embedded')
+    return startTroupe(t, { data: path.join(unpack(release, 'embedded'), 'data'), nodes: 3, as });
   const redis = await releasedRedis(release);
   t.teardown(() => redis.end());
   const nats = await NatsServer.start();
   t.teardown(() => nats.remove());
-  return startTroupe(t, { nodes: 3, flags: ['--bus', nats.url, '--store', redis.url] });
+  return startTroupe(t, { nodes: 3, as, flags: ['--bus', nats.url, '--store', redis.url] });
 }

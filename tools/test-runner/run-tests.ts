@@ -15,7 +15,7 @@ import { fetchGoModules } from './test-go-modules.js';
 import { installForTests } from './test-installations.js';
 import { ensureKubectl } from './test-kubectl.js';
 import { installTestPackages } from './test-packages.js';
-import { ensureServer, type TestServer } from './test-servers.js';
+import { ensureFaketime, ensureServer, type TestServer } from './test-servers.js';
 
 const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildFolder, '..');
@@ -60,6 +60,7 @@ async function testPrograms(files: readonly string[], progress: Progress) {
   const strace = await ensureServer('strace', path.join(buildFolder, 'strace'), progress);
   const haproxy = await ensureServer('haproxy', path.join(buildFolder, 'haproxy'), progress);
   const nginx = await ensureServer('nginx', path.join(buildFolder, 'nginx'), progress);
+  const faketime = await ensureFaketime(path.join(buildFolder, 'libfaketime'), progress);
   const environment = {
     TROUPE_TEST_PROGRAM: path.join(buildFolder, 'bundle', 'main.js'),
     ...(await installForTests(files, root, progress)),
@@ -71,8 +72,9 @@ async function testPrograms(files: readonly string[], progress: Progress) {
     ...serverVariable('TROUPE_TEST_STRACE', strace),
     ...serverVariable('TROUPE_TEST_HAPROXY', haproxy),
     ...serverVariable('TROUPE_TEST_NGINX', nginx),
+    ...serverVariable('TROUPE_TEST_FAKETIME', faketime),
   };
-  return { parts: [kubectl, nats, redis, strace, haproxy, nginx], environment };
+  return { parts: [kubectl, nats, redis, strace, haproxy, nginx, faketime], environment };
 }
 
 function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {
@@ -83,8 +85,8 @@ function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {
 function avaArguments(args: readonly string[]): string[] {
   const files = args.filter((arg) => !arg.startsWith('-')).flatMap(compiled);
   const options = args.filter((arg) => arg.startsWith('-'));
-  // One more than there are processors, because tests of whole clusters wait for most of their time.
-  const concurrency = 1 + availableParallelism();
+  // More files than processors, because tests of whole clusters spend half of their time waiting.
+  const concurrency = 2 + availableParallelism();
   return ['--concurrency', String(concurrency), ...options, ...files];
 }
 

@@ -35,6 +35,7 @@ async function installInto(folder: string, root: string): Promise<void> {
   const file = path.join(folder, packed.stdout.trim().split('\n').at(-1)!);
   await install(folder, 'global', ['--global', '--prefix', path.join(folder, 'global'), file]);
   await install(folder, 'project', [file]);
+  if (!process.env['TROUPE_TEST_LONG']) return; // From a git URL, npm installs all development dependencies and compiles.
   await install(folder, 'from-git', [`git+file://${await repositoryOf(root, folder)}`]);
 }
 

@@ -4,7 +4,16 @@ import { installDebianPackages } from '../../server/process/debian-install.js';
 import { enginePackages, onPath } from '../../server/node/docker-engine.js';
 import type { Progress } from '../../server/process/progress.js';
 
-const packages = [...enginePackages, 'haproxy', 'nats-server', 'nginx', 'redis-server', 'postgresql', 'strace'];
+const packages = [
+  ...enginePackages,
+  'haproxy',
+  'libfaketime',
+  'nats-server',
+  'nginx',
+  'redis-server',
+  'postgresql',
+  'strace',
+];
 
 /** Only as root on Debian; elsewhere nothing happens. Rejects when apt-get fails. */
 export async function installTestPackages(progress: Progress): Promise<void> {

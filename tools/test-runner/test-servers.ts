@@ -36,6 +36,22 @@ export async function ensureServer(
     : { kind: 'absent', why: `${reason}, and Debian's doesn't run here` };
 }
 
+/** Finds the machine's libfaketime, or unpacks Debian's into `folder`. The result's `binary` is the library. */
+export async function ensureFaketime(folder: string, progress: Progress): Promise<TestServer> {
+  const find = () => globSync(['/', folder].map((root) => path.join(root, 'usr/lib/*/faketime/libfaketimeMT.so.1')))[0];
+  const suite = machineSuite();
+  let why = 'libfaketime is not installed';
+  if (!find() && suite) {
+    mkdirSync(folder, { recursive: true });
+    const unpack = () => unpackPackage(folder, { name: 'libfaketime', suite, withDependencies: false });
+    await progress.step(`Fetching Debian ${suite}'s libfaketime`, unpack).catch((error: Error) => {
+      why += `, and fetching it failed: ${error.message}`;
+    });
+  }
+  const binary = find();
+  return binary ? { kind: 'found', binary } : { kind: 'absent', why };
+}
+
 /** HAProxy and nginx accept only the short flag. */
 const runs = (binary: string): boolean =>
   ['--version', '-v'].some((flag) => spawnSync(binary, [flag], { stdio: 'ignore' }).status === 0);
