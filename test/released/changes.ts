@@ -77,6 +77,8 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     change: /^ConfigMap kube-system\/troupe-access-report(-\S+)? created$/,
   },
   { by: 'view, edit and admin may read pods/placement', change: /^ClusterRole system:aggregate-to-view rules\.12$/ },
+  { by: 'a node reports its new version', change: /^Node \S+ status\.nodeInfo\.kubeletVersion$/ },
+  { by: 'a condition message was reworded', change: /^Gateway shop\/public status\.conditions\.1\.message$/ },
   { by: 'a Gateway has the condition ResolvedRefs', change: /^Gateway shop\/public status\.conditions\.2$/ },
   {
     by: 'a request is deleted an hour after its approval, as in Kubernetes',
