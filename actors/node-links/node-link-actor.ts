@@ -70,7 +70,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     await this.#pods.start();
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {
       const method = upMethod(ask.method);
-      if (!method) throw new BadRequestError(`an agent may not ask ${ask.method}`);
+      if (!method) throw new BadRequestError(`a node agent may not call ${ask.method}`);
       const handler = this[method] as (message: unknown) => Promise<unknown>;
       const isKnownGood = ownAgent in ask && frequent.has(method);
       return handler.call(this, isKnownGood ? ask.message : checkedUp(method, ask.message));
@@ -109,7 +109,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   async register({ node, format }: Message<'register'>): Promise<{ desired: DesiredPods }> {
     const { name } = node.metadata;
     if (name !== this.self.name)
-      throw new ForbiddenError(aboutObject('nodes', name), 'an agent may register only its own node');
+      throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
     const why = whyNoAgent(format);
     if (why !== undefined) throw new ForbiddenError(aboutObject('nodes', name), why);
     this.parts.heartbeats.seen(name);

@@ -58,7 +58,7 @@ export class NodeUsages {
       const sample = checkedSample(await bus.ask(nodeAskSubject(name), { ...ask, from: 'system' }));
       return { sample, atMs: clock.monotonic() };
     } catch (error) {
-      throw new ServiceUnavailableError(`node ${name} doesn't say what it uses: ${(error as Error).message}`);
+      throw new ServiceUnavailableError(`failed to get resource usage from node ${name}: ${(error as Error).message}`);
     }
   }
 

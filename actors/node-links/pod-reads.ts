@@ -86,7 +86,7 @@ export class PodReads {
     const { labels = {} } = (await this.parts.caches.of('nodes')).get(this.self.name) ?? {};
     const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms as readonly NodeTerm[] | undefined;
     if (!isReachable(terms, { labels }))
-      throw new ForbiddenError(about, `its volume can't be reached from node ${this.self.name}`);
+      throw new ForbiddenError(about, `its volume is not accessible from node ${this.self.name}`);
     return volume;
   }
 
@@ -99,9 +99,9 @@ export class PodReads {
     const pod = await this.ownPod(message.namespace, message.pod);
     if ((pod.spec.serviceAccountName || 'default') !== message.serviceAccount) {
       const about = aboutObject('serviceaccounts', message.serviceAccount);
-      throw new ForbiddenError(about, 'the pod runs as another service account');
+      throw new ForbiddenError(about, 'the pod runs as a different service account');
     }
-    if (!this.parts.tokens) throw new ServiceUnavailableError('nobody issues service account tokens here');
+    if (!this.parts.tokens) throw new ServiceUnavailableError('no service account token issuer is configured');
     return this.parts.tokens.issue({ ...(await admittedToken(this.self.client, message)), nodeName: this.self.name });
   }
 

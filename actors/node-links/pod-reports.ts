@@ -49,7 +49,7 @@ export class PodReports {
     const cache = await this.pods.cache();
     if (cache.storeGeneration < storeGeneration) await cache.fresh();
     if (cache.storeGeneration < storeGeneration)
-      throw new ServiceUnavailableError('the pods of the store as it is now are not known here yet');
+      throw new ServiceUnavailableError('the pod cache has not caught up with the current store generation yet');
   }
 
   async #commit(report: PodReport, isNewest: () => boolean): Promise<ReportOutcome> {
@@ -70,7 +70,8 @@ export class PodReports {
     let isUnbound = false;
     const write = () =>
       this.self.client.updateStatus<Pod>('pods', key, uid, (pod) => {
-        if (this.#stopped) throw new ServiceUnavailableError(`the node-link of ${this.self.name} has moved`);
+        if (this.#stopped)
+          throw new ServiceUnavailableError(`the node link of ${this.self.name} has moved to another host`);
         isUnbound = !pod.spec.nodeName;
         checkBound(pod.spec.nodeName, this.self.name, name);
         return isNewest() ? mergedStatus(pod, status) : undefined;

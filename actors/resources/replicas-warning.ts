@@ -8,7 +8,7 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 /** The autoscaler's field manager. No other controller writes through the scale subresource. */
 const AUTOSCALER = 'kube-controller-manager';
 const WARNING =
-  'spec.replicas: an autoscaler sets this field; leave it out of what you apply, or each undoes what the other did';
+  'spec.replicas: this field is managed by an autoscaler; remove it from the applied manifest, or the two will keep overwriting each other';
 const NONE: readonly string[] = [];
 
 /** `managers` is the previous object's managedFields. */

@@ -78,7 +78,7 @@ export class UnknownOutcomeError extends Error {
  * retry.
  */
 export class StoreAwayError extends Error {
-  override readonly name = 'StoreAwayError';
+  override readonly name = 'StoreUnavailableError';
 }
 
 /**
@@ -86,7 +86,7 @@ export class StoreAwayError extends Error {
  * `generation` outcome.
  */
 export class RaiseNeededError extends Error {
-  override readonly name = 'RaiseNeededError';
+  override readonly name = 'GenerationBumpNeededError';
 }
 
 /**

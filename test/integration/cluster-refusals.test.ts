@@ -115,7 +115,7 @@ real('servers that are not there are waited for, and each is named while it is',
     ),
   );
   const nats = await place.nats({ port: natsPort });
-  await host.prints(new RegExp(`^Waiting: .*127.0.0.1:${redisPort} .*refuses connections`, 'm'));
+  await host.prints(new RegExp(`^Waiting: .*127.0.0.1:${redisPort} .*refused the connection`, 'm'));
   const redis = await place.redis();
   const gateway = place.start('gateway', '--bus', nats.url, '--store', redis.url, '--api', '127.0.0.1:0');
   await gateway.prints(/^Waiting: .* has no cluster named troupe yet: start a host, or check --cluster$/m);
@@ -178,12 +178,12 @@ real(
       host(nats.url),
     ]);
     const expected = [
-      /refuses the password or the user/,
-      /refuses the password or the user/,
-      /maxmemory-policy allkeys-lru may drop objects silently: set `maxmemory-policy noeviction`/,
-      /read-only replica: name the master, or promote this one/,
-      /durability fsync needs `appendfsync always`, and it is everysec: change it, or ask for another durability/,
-      /no Redis address: write it as redis:\/\/host:6379/,
+      /rejected the user or the password/,
+      /rejected the user or the password/,
+      /maxmemory-policy allkeys-lru may evict objects silently: set `maxmemory-policy noeviction`/,
+      /read-only replica: specify the primary, or promote this replica/,
+      /durability fsync requires `appendfsync always`, but it is everysec: change it, or use another durability/,
+      /not a Redis address: use redis:\/\/host:6379/,
     ];
     for (const [i, pattern] of expected.entries()) t.regex(said[i]!, pattern);
   },
@@ -204,7 +204,7 @@ real('a Redis with TLS is believed by the CA that is named, and by no other', as
   const servers = ['--bus', nats.url, '--store', `rediss://127.0.0.1:${port}`];
   t.regex(
     await place.refused('host', ...servers),
-    /certificate that is not believed .*: name its CA by --store-ca-file$/,
+    /failed to verify the certificate .*: specify its CA with --store-ca-file$/,
   );
   const host = place.start('host', ...servers, '--store-ca-file', settings['tls-ca-cert-file']);
   await t.notThrowsAsync(host.prints(/ ready after/));

@@ -229,7 +229,7 @@ real('a process that only reads needs no right to write, and waits for a cluster
   t.is((await logAfter(store, 0)).length, 2);
   t.is((await store.asks(TYPE, [0])).length, 1);
   t.deepEqual(await store.types(), [TYPE]);
-  await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { name: 'StoreAwayError' });
+  await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { name: 'StoreUnavailableError' });
 });
 
 real('slots that differ from those recorded, a newer format and foreign data are refused and left alone', async (t) => {

@@ -68,7 +68,7 @@ function unserved(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, no
   const all = Array.from(nodes.all(), ([, node]) => node);
   const problems = all.flatMap(({ name, problem }) => (problem ? [`node ${name}: ${problem}`] : []));
   if (problems.length === 0 || all.some(({ serves }) => serves.length > 0)) return [];
-  const message = `no node serves it: ${problems.slice(0, 5).join('; ')}`;
+  const message = `no node serves this Ingress: ${problems.slice(0, 5).join('; ')}`;
   const own = Array.from(ingresses.all()).filter(([, { item }]) => classes.has(item.className));
   return own.map(([key]) => ({ key, reason: 'Unserved', message }));
 }

@@ -44,7 +44,7 @@ const nodesView: ViewSpec<SeenNode> = {
 };
 
 const NO_NODE =
-  'no node can serve it: a node must be Ready, run the service network (see `troupe network`) and lack the label node.kubernetes.io/exclude-from-external-load-balancers';
+  'no node is eligible: a node must be Ready, run the service network (see `troupe network`) and not have the label node.kubernetes.io/exclude-from-external-load-balancers';
 
 const balancedView: ViewSpec<BalancedService> = {
   type: 'services',

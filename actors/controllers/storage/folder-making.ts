@@ -18,7 +18,7 @@ import { CLAIMS, type StorageViews, VOLUMES } from './volume-views.js';
 const AGENT_STARTS_MS = 1_000;
 const CLASS_COMES_MS = 60_000;
 
-const NOBODY_CHOOSES = 'no node was chosen: its StorageClass needs volumeBindingMode WaitForFirstConsumer';
+const NOBODY_CHOOSES = 'no node was selected: the StorageClass must have volumeBindingMode WaitForFirstConsumer';
 
 export class FolderMaking {
   constructor(
@@ -36,7 +36,7 @@ export class FolderMaking {
     const name = claim.metadata.annotations?.[SELECTED_NODE];
     if (!name) return waitsForConsumer(storageClass) ? done : this.#fail(claim, NOBODY_CHOOSES);
     const node = (await client.read('nodes', name))?.object;
-    if (!node) return this.#leaveNode(claim, client, `node ${JSON.stringify(name)} is gone`);
+    if (!node) return this.#leaveNode(claim, client, `node ${JSON.stringify(name)} no longer exists`);
     let path: string;
     try {
       path = await this.folders.make(name, folderOf(claim));

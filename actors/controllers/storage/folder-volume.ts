@@ -27,9 +27,10 @@ export function awaitsFolder({ metadata, spec }: PersistentVolumeClaim): boolean
 export function whyNoFolder({ spec }: PersistentVolumeClaim): string | undefined {
   const mode = spec.accessModes?.find((each) => !ONE_NODE.includes(each));
   if (mode)
-    return `a folder on one node's disk can't be ${mode}: only ReadWriteOnce and ReadWriteOncePod are supported`;
-  if (spec.volumeMode === 'Block') return 'a folder is no block device: only volumeMode Filesystem is supported';
-  if (spec.dataSource || spec.dataSourceRef) return 'folders begin empty: data sources are not supported';
+    return `a directory on one node's disk cannot be ${mode}: only ReadWriteOnce and ReadWriteOncePod are supported`;
+  if (spec.volumeMode === 'Block') return 'a directory is not a block device: only volumeMode Filesystem is supported';
+  if (spec.dataSource || spec.dataSourceRef)
+    return 'data sources are not supported: volumes start as empty directories';
   if (spec.selector) return 'claim Selector is not supported';
   return undefined;
 }

@@ -86,7 +86,7 @@ export class PodControl {
     try {
       const { stored } = await client.create('pods', podOf(owner, draft, name), { askId });
       const revision = decodeResourceVersion(stored.resourceVersion)?.revision ?? seen + 1;
-      if (revision <= seen) throw new SpentAttemptError(`${name} was made before`);
+      if (revision <= seen) throw new SpentAttemptError(`${name} was already created by an earlier attempt`);
       this.#tell(owner, 'create', name);
     } catch (error) {
       if (error instanceof SpentAttemptError) throw error;

@@ -92,7 +92,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     const untouched = [...this.#owners.all()].flatMap(([key, owner]) => (isNew(owner) ? [key] : []));
     if (untouched.length === 0) return;
     const fields = { controller: this.name, count: untouched.length, first: untouched.slice(0, 10) };
-    this.#context.logger.info(fields, `${this.#owners.type} that were only stored until now get their pods`);
+    this.#context.logger.info(fields, `existing ${this.#owners.type} were inactive until now and will get their pods`);
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {

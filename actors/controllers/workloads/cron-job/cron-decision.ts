@@ -45,7 +45,7 @@ function dueTurn(seen: CronSeen, books: CronBooks, schedule: Schedule): Turn {
   const { schedule: text, startingDeadlineSeconds: seconds } = seen.cronJob.spec;
   const { dueMs, nextMs: againAtMs, events } = dueTime(seen, books.lastMs, schedule);
   if (dueMs === undefined) {
-    const message = `invalid schedule: ${text} : it has no time within five years`;
+    const message = `invalid schedule: ${text} : no matching time within five years`;
     return againAtMs === undefined ? { events: [warning('InvalidSchedule', message, text)] } : { againAtMs };
   }
   const deadlineMs = seconds === undefined ? undefined : dueMs + seconds * 1_000;

@@ -34,8 +34,8 @@ export function dueTime(seen: CronSeen, lastMs: number | undefined, schedule: Sc
 }
 
 const CHANGES = {
-  skipped: 'A scheduled time before this one did not exist, because the clocks went forward',
-  repeated: 'The same scheduled time comes once more, because the clocks went back',
+  skipped: 'An earlier scheduled time was skipped because the clocks went forward',
+  repeated: 'The same scheduled time occurs twice because the clocks went back',
 };
 const TOO_MANY = 'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
 

@@ -22,7 +22,8 @@ export class FirstStart {
     this.#atMs ??= this.#find(client, () => {
       const keys = [...cronJobs.all()].map(([key]) => key);
       const fields = { controller: this.account, count: keys.length, first: keys.slice(0, 10) };
-      if (keys.length > 0) logger.info(fields, `${cronJobs.type} that were only stored until now run from now on`);
+      if (keys.length > 0)
+        logger.info(fields, `existing ${cronJobs.type} were inactive until now and will run on schedule from now on`);
     }).catch((error: unknown) => {
       this.#atMs = undefined;
       throw error;

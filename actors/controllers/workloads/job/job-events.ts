@@ -9,7 +9,7 @@ import { isSuspended, type Outlook } from './job-status.js';
 const DISRUPTED = 'DisruptionTarget=True';
 /** Contains no pod name, so that repeats are aggregated and `kubectl describe` shows their count. */
 const DISRUPTION_COUNTED =
-  'A pod was evicted or lost its node, which counts as a failure. A podFailurePolicy can ignore its condition DisruptionTarget';
+  'A pod was evicted or lost its node, which counts as a failure. A podFailurePolicy can ignore pods with the DisruptionTarget condition';
 
 const normal = (reason: string, message: string): Told => ({ type: 'Normal', reason, message });
 const warning = (reason: string, message: string): Told => ({ type: 'Warning', reason, message });

@@ -69,7 +69,7 @@ function errorOf({ name, state }: ContainerStatus): JobPod['errors'] {
 
 function lastErrorOf({ name, state, lastState }: ContainerStatus): string | undefined {
   const { exitCode = 0 } = state?.terminated ?? lastState?.terminated ?? {};
-  return exitCode === 0 ? undefined : `${name} ended with exit code ${exitCode}`;
+  return exitCode === 0 ? undefined : `${name} exited with code ${exitCode}`;
 }
 
 /**

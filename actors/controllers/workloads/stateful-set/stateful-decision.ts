@@ -69,7 +69,7 @@ function keepWanted({ wanted }: Members, seen: StatefulSeen, versions: Versions,
 function replaceHopeless(pod: StatefulPod, { owner }: StatefulSeen, { update }: Versions, work: Work): void {
   const isOld = revisionOf(pod) !== update.name && owner.spec.updateStrategy?.type !== 'OnDelete';
   if (!isOld || !pod.trouble || pod.terminating || work.remove.includes(pod)) return;
-  const why = `can't start (${pod.trouble}) and has an older revision: it makes room for the new one`;
+  const why = `cannot start (${pod.trouble}) and has an outdated revision: replacing it with the new revision`;
   work.tell.push({ type: 'Normal', reason: 'ReplacingBrokenPod', message: `Pod ${pod.name} ${why}` });
   work.remove.push(pod);
 }

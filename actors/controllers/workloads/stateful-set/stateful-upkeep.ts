@@ -67,12 +67,13 @@ export function awaitEnd(pod: StatefulPod, nowMs: number, { tell, againAtMs }: W
 }
 
 const WAYS_OUT =
-  "If its containers can't run any more, taint the node with node.kubernetes.io/out-of-service:NoExecute, delete the node, or delete the pod with --force";
+  'If its containers are no longer running, taint the node with node.kubernetes.io/out-of-service:NoExecute, delete the node, or delete the pod with --force';
 
 function whyNotGone(pod: StatefulPod): string {
   const { name, nodeName, finalizers } = pod;
-  if (isFinished(pod) && finalizers.length > 0) return `Pod ${name} has ended, but ${finalizers.join(', ')} keeps it`;
-  return `Pod ${name} is being deleted, but node ${nodeName} doesn't say that it has ended. ${WAYS_OUT}`;
+  if (isFinished(pod) && finalizers.length > 0)
+    return `Pod ${name} has terminated, but its deletion is blocked by finalizers: ${finalizers.join(', ')}`;
+  return `Pod ${name} is being deleted, but node ${nodeName} has not confirmed that it terminated. ${WAYS_OUT}`;
 }
 
 /**

@@ -250,7 +250,7 @@ test('a type is not loaded anew from a store that shows less than the cache has'
   await writer.put('b');
   stage.store.restore(backup, 'first');
   stage.store.newest = () => Promise.resolve(newest); // As of a server that doesn't know that another has taken over.
-  await t.throwsAsync(reader.cache.load(), { instanceOf: ServiceUnavailableError, message: /from its past/ });
+  await t.throwsAsync(reader.cache.load(), { instanceOf: ServiceUnavailableError, message: /returned stale data/ });
   t.deepEqual(reader.names, ['a@2', 'b@3']);
 });
 

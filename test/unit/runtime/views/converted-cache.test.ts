@@ -19,7 +19,7 @@ test('a version whose conversion took too long is served once that is done', asy
   };
   const first = t.throwsAsync(
     reader.caches.converted(version, () => {}),
-    { message: /takes too long/ },
+    { message: /timed out converting/ },
   );
   for (let i = 0; i < 5; i++) await settle();
   await stage.clock.advance(limits.conversionMs + 2_000);

@@ -39,7 +39,7 @@ test('each load balancer has an address of its own, for which one node answers a
     ['192.0.2.201', 'a'],
     [undefined, undefined],
   ]);
-  t.regex(stage.messages.at(-1)!, /^SyncLoadBalancerFailed: .* all are in use/);
+  t.regex(stage.messages.at(-1)!, /^SyncLoadBalancerFailed: .* there is no free address/);
   await put('nodes', aNode('b'));
   t.deepEqual(seen('one'), ['192.0.2.200', 'a']);
   await put('nodes', aNode('a', 'Unknown'));

@@ -10,7 +10,7 @@ test('a server older than 7, one that loads and one that is no master are named 
   t.is(checkPrimary(parseServerInfo(info({}))), undefined);
   t.is(
     checkPrimary(parseServerInfo(info({ redis_version: '6.2.14' }))),
-    'it is Redis 6.2.14: version 7 or newer is needed',
+    'it runs Redis 6.2.14, but version 7 or newer is required',
   );
   t.is(checkPrimary(parseServerInfo(info({ redis_version: '10.0.0' }))), undefined);
   t.is(checkPrimary(parseServerInfo(info({ loading: '1' }))), 'it is still loading its data');
