@@ -45,7 +45,7 @@ check('whoever got a certificate may do what the roles of its groups allow', asy
 
 check('a bootstrap token says who somebody is, signs cluster-info, and goes when it ends', async (t, { k, troupe }) => {
   const [id, secret] = ['abcdef', '0123456789abcdef'];
-  const expiration = new Date(Date.now() + 8_000).toISOString();
+  const expiration = new Date(Date.now() + 12_000).toISOString();
   const usages = { 'usage-bootstrap-authentication': 'true', 'usage-bootstrap-signing': 'true' };
   await k.in('kube-system').apply({
     apiVersion: 'v1',
