@@ -37,7 +37,7 @@ export class AnswerCache {
     const atMs = this.clock.monotonic();
     this.#drop(key);
     this.#put(key, { message, atMs, endMs: atMs + seconds * 1_000 });
-    while (this.#kept.size > dnsLimits.keptAnswersMax || this.#bytes > dnsLimits.keptBytesMax)
+    while (this.#kept.size > dnsLimits.cacheAnswersMax || this.#bytes > dnsLimits.cacheBytesMax)
       this.#drop(this.#kept.keys().next().value!);
   }
 
@@ -65,5 +65,5 @@ function secondsToLive(message: Buffer, questionBytes: number): number {
     });
   const isYes = places.some(({ section }) => section === 'answer');
   if (!isYes && !places.some(({ type }) => type === recordTypes.SOA)) return 0;
-  return Math.min(dnsLimits.keptSecondsMax, ...lives);
+  return Math.min(dnsLimits.cacheSecondsMax, ...lives);
 }

@@ -11,14 +11,14 @@ export const dnsLimits = {
   /** Client queries that are waiting for a response. Many of them may share one upstream query. */
   queriesMax: 4_000,
   /** The maximum TTL of cached responses, as in Kubernetes' default CoreDNS configuration. */
-  keptSecondsMax: 30,
-  keptAnswersMax: 4_000,
-  keptBytesMax: 4 * 1024 * 1024,
+  cacheSecondsMax: 30,
+  cacheAnswersMax: 4_000,
+  cacheBytesMax: 4 * 1024 * 1024,
   connectionsMax: 256,
   /** The timeout for an idle TCP connection. */
   connectionIdleMs: 10_000,
   /** Changes are written to disk in batches, since 10,000 Services take 3 MB. */
-  keepRecordsMs: 20_000,
+  saveRecordsMs: 20_000,
   /** How often the host's resolver settings are reread. They change with its networks. */
   settingsMs: 10_000,
 } as const;

@@ -61,7 +61,7 @@ export class KeptFeeds {
   }
 
   #saveLater(): void {
-    this.#timer ??= this.parts.clock.after(dnsLimits.keepRecordsMs, () => this.#save());
+    this.#timer ??= this.parts.clock.after(dnsLimits.saveRecordsMs, () => this.#save());
   }
 
   #save(): void {

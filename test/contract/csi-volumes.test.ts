@@ -97,7 +97,7 @@ asRoot('a driver registers, is told all that it must know, and undoes what it di
   };
   const pod = aPod('uid-1');
   await t.throwsAsync(volumes.setUp(pod, aVolume(), sources, undefined), {
-    message: /^volume can't be attached: no such disk$/,
+    message: /^failed to attach volume: no such disk$/,
   });
   t.deepEqual(driver.calls, []);
   facts.now = { ...facts.now, attachment: { attached: true, metadata: { device: '/dev/x' } } };

@@ -93,4 +93,4 @@ export const expandVolume = {
 } as const;
 
 /** NodeServiceCapability.RPC.Type */
-export const nodeCan = { stage: 1, expand: 3, tellWritersApart: 5, setGroup: 6 } as const;
+export const nodeCan = { stage: 1, expand: 3, singleNodeMultiWriter: 5, setGroup: 6 } as const;

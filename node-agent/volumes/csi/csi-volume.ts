@@ -76,7 +76,7 @@ const MODES: Readonly<Record<string, readonly [plain: number, apart: number]>> =
 
 /** Callers pass the volume's first access mode, as Kubernetes does. */
 const accessModeOf = (mode: string, can: ReadonlySet<number>): number =>
-  MODES[mode]?.[can.has(nodeCan.tellWritersApart) ? 1 : 0] ?? 0;
+  MODES[mode]?.[can.has(nodeCan.singleNodeMultiWriter) ? 1 : 0] ?? 0;
 
 /** `group` is the pod's fsGroup, which is passed on if the driver applies it itself. */
 export function capabilityOf(volume: CsiVolume, can: ReadonlySet<number>, group: number | undefined) {
