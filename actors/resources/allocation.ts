@@ -5,7 +5,8 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 
 const PREFIX = 'closed/reservation/';
 
-export const RESERVATION_LOST = 'what was reserved for it has been given back since; please try again';
+export const RESERVATION_LOST =
+  'the addresses or ports reserved for it have been released in the meantime; please try again';
 
 /**
  * Applies the allocation to `next` in place, if it was made for this exact change. Returns false if a required

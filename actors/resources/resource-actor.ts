@@ -101,7 +101,7 @@ export class ResourceActor implements ResourceBehaviour {
     return new StatusError(
       409,
       'Conflict',
-      `the right to bind has moved on: ${guard.name} is no longer ${guard.value ?? 'absent'}`,
+      `the binding is stale: guard ${guard.name} is no longer ${guard.value ?? 'absent'}`,
     );
   }
 

@@ -120,7 +120,7 @@ export class Certificates {
   issue(
     request: Pick<CertificateRequest, 'commonName' | 'organizations' | 'dnsNames' | 'addresses' | 'use'>,
   ): CertificateAndKey {
-    if (!this.#ca) throw new Error('the CA is not there yet: call ensure first');
+    if (!this.#ca) throw new Error('the CA is not loaded yet: call ensure first');
     return this.#make(request, this.#days.leaf, request.use === 'client' ? signerOfClients(this.#ca) : this.#ca);
   }
 

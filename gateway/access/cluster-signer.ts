@@ -72,7 +72,7 @@ export class ClusterSigner {
   /** Returns a PEM certificate. Its lifetime is clamped to between ten minutes and a year, and to the CA's expiry. */
   sign(request: RequestedCertificate, usages: readonly string[], expirationSeconds?: number): string {
     const nowMs = this.clock.now();
-    if (nowMs >= this.#endMs) throw new Error("the cluster's CA has ended: a restart of the control plane renews it");
+    if (nowMs >= this.#endMs) throw new Error("the cluster's CA has expired: restart the control plane to renew it");
     const asked = (expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
     const lifeMs = Math.min(Math.max(asked, LIFE_MS.min), LIFE_MS.max);
     const endMs = nowMs + lifeMs - (lifeMs < SHORT_MS ? 0 : BACKDATED_MS);

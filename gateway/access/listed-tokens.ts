@@ -11,7 +11,7 @@ function fieldsOf(line: string): readonly string[] {
   FIELD.lastIndex = 0;
   for (;;) {
     const [, text = '', end] = FIELD.exec(line) ?? [];
-    if (end === undefined) throw new Error('a quote is missing, or stands in the middle of a field');
+    if (end === undefined) throw new Error('a quote is missing or appears in the middle of a field');
     fields.push((text.startsWith('"') ? text.slice(1, -1).replaceAll('""', '"') : text).trim());
     if (end === '') return fields;
   }
@@ -40,9 +40,9 @@ export class ListedTokens implements TokenVerifier {
   }
 
   #add([token = '', name = '', uid, groups = '']: readonly string[]): void {
-    if (uid === undefined) throw new Error('it must have a token, a user and a uid');
-    if (token === '') throw new Error('its token is empty');
-    if (this.#users.has(keyOf(token))) throw new Error('its token stands in another line, too');
+    if (uid === undefined) throw new Error('a token, a user and a uid are required');
+    if (token === '') throw new Error('the token is empty');
+    if (this.#users.has(keyOf(token))) throw new Error('the token also appears on another line');
     const listed = groups.split(',').flatMap((group) => group.trim() || []);
     this.#users.set(keyOf(token), authenticated({ name, groups: listed, ...(uid && { uid }) }));
   }

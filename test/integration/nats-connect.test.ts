@@ -152,7 +152,7 @@ test('where nothing listens, and where a name means nothing, it may come later',
   const unknown = await t.throwsAsync(connectBus('nats://no-such-host.invalid:4222', { identity }), {
     instanceOf: BusUnusableError,
   });
-  t.regex(unknown.message, /can't be reached/);
+  t.regex(unknown.message, /failed to connect to NATS/);
 });
 
 test('what listens and is no NATS is told apart, and silence does not hang', async (t) => {
@@ -174,7 +174,7 @@ test('what listens and is no NATS is told apart, and silence does not hang', asy
   });
   await t.throwsAsync(connectBus(at(silent!), { identity, connectTimeoutMs: 300 }), {
     instanceOf: BusUnusableError,
-    message: /can't be reached \(it does not answer\)/,
+    message: /failed to connect to NATS .* \(connection timed out\)/,
   });
 });
 

@@ -58,7 +58,7 @@ async function changesOnlyWhatItMay(t: ExecutionContext, release: string, settin
 
 /** What the log says of objects that an earlier version only stored, by type. */
 function begun(log: string): string[] {
-  const lines = log.split('\n').filter((line) => line.includes('that were only stored until now'));
+  const lines = log.split('\n').filter((line) => line.includes('were inactive until now'));
   const told = lines.map((line) => JSON.parse(line) as { msg: string; count: number; first: string[] });
   return told.map(({ msg, count, first }) => `${msg.split(' ')[0]}: ${first.join(' ')}, ${count} in all`).sort();
 }

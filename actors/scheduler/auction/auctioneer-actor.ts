@@ -400,7 +400,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
 
   async takeBack({ key, uid, node, storeGeneration }: TakingBack): Promise<AwardOutcome> {
     if (!(await this.#hold.allowsTakeBack(storeGeneration)))
-      return { kind: 'refused', why: 'the store has lost nothing lately' };
+      return { kind: 'refused', why: 'the store has not lost any commits recently' };
     const lost = await this.self.views.of(lostPodsView);
     await lost.fresh();
     const pod = lost.get(key);

@@ -7,4 +7,4 @@ export const groupIncompleteMessage = ({ key, min }: PodGroup, pods: number): st
   `pod group ${key} needs ${min} pods and has ${pods}`;
 
 export const groupUnschedulableMessage = ({ key, min }: PodGroup, places: number, decline: Decline): string =>
-  `${declineMessage(decline, '')} pod group ${key} needs places for ${min} pods and there are ${places}`;
+  `${declineMessage(decline, '')} pod group ${key} needs room for ${min} pods, but there is room for only ${places}`;

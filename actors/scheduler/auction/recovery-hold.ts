@@ -59,7 +59,7 @@ export class RecoveryHold {
   async allowsTakeBack(storeGeneration: number): Promise<boolean> {
     await this.#generationLoaded.promise;
     if (this.options.holdMs > 0 && this.#storeGeneration < storeGeneration)
-      throw new ServiceUnavailableError('this auctioneer does not know yet that the store has lost something');
+      throw new ServiceUnavailableError('the auctioneer has not yet detected that the store lost commits');
     return this.self.clock.monotonic() < this.#takeBackUntilMs;
   }
 

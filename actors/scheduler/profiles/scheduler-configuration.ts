@@ -64,7 +64,7 @@ function validateKind(document: unknown): string | undefined {
   if (!kind) return "Object 'Kind' is missing";
   if (!apiVersion) return "Object 'apiVersion' is missing";
   if (apiVersion === API_VERSION && kind === KIND) return undefined;
-  return `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}: it is ${KIND} of ${API_VERSION}`;
+  return `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}: expected ${KIND} of ${API_VERSION}`;
 }
 
 function readBackoff(
@@ -145,9 +145,9 @@ function checkRequiredPlugIns(reader: FieldReader, sets: PlugInSets, path: strin
   if (!enabledAt('bind', sets).has('DefaultBinder'))
     reader.say(`${at}: at least one bind plugin is needed for profile with scheduler name "${name}"`);
   if (!enabledAt('preEnqueue', sets).has('SchedulingGates'))
-    reader.say(`${at}.preEnqueue: SchedulingGates can't be disabled: a pod with gates is not bound`);
+    reader.say(`${at}.preEnqueue: SchedulingGates cannot be disabled: a pod with scheduling gates cannot be bound`);
   const filters = enabledAt('filter', sets);
   const off = REQUIRED_FILTERS.filter((filter) => !filters.has(filter));
   if (off.length > 0)
-    reader.say(`${at}.filter: ${off.join(', ')} can't be disabled: nodes refuse pods that don't pass`);
+    reader.say(`${at}.filter: ${off.join(', ')} cannot be disabled: nodes reject pods that fail these filters`);
 }

@@ -91,7 +91,7 @@ export class Rebalancer {
       if (!target || !(await tryEvict(this.dependencies.self.client, pod.key, pod.uid))) continue;
       owners.add(pod.owner);
       targets.add(target);
-      this.#recordEvent(pod, `${why}; there is a place on ${target}`);
+      this.#recordEvent(pod, `${why}; the pod fits on ${target}`);
     }
   }
 
@@ -106,7 +106,7 @@ export class Rebalancer {
       if (why) found.push({ pod, why: `${node.name}: ${why}`, isOverfull: false });
       else if (this.#isOverfull(bound, node, loads)) {
         const percent = Math.round(loads.percent(node));
-        found.push({ pod, why: `${percent} % of ${node.name} are asked for`, isOverfull: true });
+        found.push({ pod, why: `${percent} % of ${node.name} is requested`, isOverfull: true });
       }
     }
     const rank = ({ isOverfull }: Misplaced) => (isOverfull ? 1 : 0);
@@ -175,7 +175,7 @@ export class Rebalancer {
       involved: { apiVersion: 'v1', kind: 'Pod', ...(namespace ? { namespace } : {}), name, uid },
       type: 'Normal',
       reason: 'Rebalanced',
-      message: `Evicted to find a better place: ${why}`,
+      message: `Evicted for rebalancing: ${why}`,
       component: 'descheduler',
     });
   }

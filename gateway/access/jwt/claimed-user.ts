@@ -37,7 +37,7 @@ function nameIn(mapping: ClaimMapping, claims: Claims): string {
 
 function textOf(mapping: ClaimMapping, claims: Claims, what: string): string {
   const value = 'claim' in mapping ? claims[mapping.claim] : answerOf(mapping.expression, claims);
-  if (typeof value !== 'string' || value === '') throw new Error(`the ${what} must be a text that is not empty`);
+  if (typeof value !== 'string' || value === '') throw new Error(`the ${what} must be a non-empty string`);
   return 'claim' in mapping ? mapping.prefix + value : value;
 }
 

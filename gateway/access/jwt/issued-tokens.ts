@@ -60,7 +60,7 @@ export class IssuedTokens implements TokenVerifier {
       this.#known.set(token, { user, untilMs: Math.min(now + REMEMBERED_MS, endMs) });
       return user;
     } catch (error) {
-      this.#warnings.warn({ issuer: issuer.rules.url, error: (error as Error).message }, 'a token is refused');
+      this.#warnings.warn({ issuer: issuer.rules.url, error: (error as Error).message }, 'rejected a token');
       return undefined;
     }
   }

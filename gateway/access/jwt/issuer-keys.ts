@@ -45,10 +45,10 @@ export class IssuerKeys {
     const { url, discoveryUrl, caPem } = this.rules;
     const document = await this.get(discoveryUrl, caPem);
     const { issuer, jwks_uri: keysUrl } = isJsonObject(document) ? document : {};
-    if (issuer !== url) throw new Error(`${discoveryUrl} is of another issuer: ${JSON.stringify(issuer)}`);
+    if (issuer !== url) throw new Error(`${discoveryUrl} reports a different issuer: ${JSON.stringify(issuer)}`);
     if (typeof keysUrl !== 'string') throw new Error(`${discoveryUrl} has no jwks_uri`);
     const keys = keysIn(await this.get(keysUrl, caPem));
-    if (keys.length === 0) throw new Error(`${keysUrl} has no key that signs`);
+    if (keys.length === 0) throw new Error(`${keysUrl} has no signing key`);
     this.#keys = keys;
   }
 }

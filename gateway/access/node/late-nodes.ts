@@ -31,7 +31,7 @@ export class LateNodes implements Authorizer {
 
   async #loaded(): Promise<NodeAuthorizer> {
     const { NodeAuthorizer } = await import('./node-authorizer.js');
-    if (!this.#views) throw new ServiceUnavailableError('what nodes may read is not loaded yet');
+    if (!this.#views) throw new ServiceUnavailableError('the node authorizer is not ready yet');
     return (this.#nodes ??= new NodeAuthorizer(this.#views));
   }
 }

@@ -32,7 +32,8 @@ export function whyMore(
   { rules: held, errors }: Pick<CompiledRights, 'rules' | 'errors'>,
 ): string | undefined {
   const count = rules.reduce((sum, rule) => sum + countOf(rule), 0);
-  if (count > limits.rightsGrantedMax) return `its rules give ${count} single rights, which are too many to check`;
+  if (count > limits.rightsGrantedMax)
+    return `its rules expand to ${count} individual permissions, which is too many to check`;
   const missing = rules.flatMap(singleRights).filter((right) => !held.some((rule) => hasRight(rule, right)));
   if (missing.length === 0) return undefined;
   const who = `user ${quoted(name)} (groups=${allQuoted(groups)})`;

@@ -281,7 +281,7 @@ test('who has not heard of a raise can not say that a status is there, though it
       from: 'system',
     });
   t.deepEqual(await report(0), { outcomes: [{ kind: 'ok' }] });
-  await t.throwsAsync(report(7), { message: /the pods of the store as it is now are not known here yet/ });
+  await t.throwsAsync(report(7), { message: /the pod cache has not caught up with the current store generation/ });
 });
 
 test('whose end the store has forgotten is refused where others have its room by now, and that is told with all else', async (t) => {

@@ -20,7 +20,7 @@ test('who changes a size that an autoscaler has set is warned, until the autosca
   const scale = { patchType: 'merge', patch: { spec: { replicas: 5 } }, target: 'scale' } as const;
   t.deepEqual((await autoscaler.patch(type, KEY, scale)).warnings, []);
   t.deepEqual((await sizeTo(user, 5)).warnings, [], 'nothing changes');
-  const warned = /^spec\.replicas: an autoscaler sets this field/;
+  const warned = /^spec\.replicas: this field is managed by an autoscaler/;
   for (const target of ['', 'scale'] as const) {
     const [warning = ''] = (await sizeTo(user, 2, target, { dryRun: true })).warnings;
     t.regex(warning, warned);

@@ -112,7 +112,7 @@ test('what is not served is said once, and no more than a moment later', async (
   await pass();
   const said = [
     'ServiceNotFound: Service shop/web was not found',
-    'Unserved: no node serves it: node 1: port 80 is taken by nginx',
+    'Unserved: no node serves this Ingress: node 1: port 80 is taken by nginx',
   ];
   t.deepEqual(stage.messages, said);
   await put('services', { metadata: { name: 'other', namespace: 'shop' }, spec: { ports: [{ port: 80 }] } });

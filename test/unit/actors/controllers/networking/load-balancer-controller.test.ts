@@ -113,7 +113,7 @@ test('an event explains why a Service is pending when no node runs the service n
   const { stage, put } = await start();
   await put('nodes', { ...aSimulatedNode('a', '192.0.2.1'), metadata: { name: 'a' } });
   await put('services', balanced('web'));
-  t.regex(stage.messages.at(-1)!, /^SyncLoadBalancerFailed: .*no node can serve it/);
+  t.regex(stage.messages.at(-1)!, /^SyncLoadBalancerFailed: .*no node is eligible/);
 });
 
 for (const [what, loadBalancer, theirs] of [

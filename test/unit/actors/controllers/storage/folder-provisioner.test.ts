@@ -105,8 +105,8 @@ test('a claim gets a folder of the chosen node as a volume of its own, which onl
 test('claims that a folder can not serve keep waiting, and are told why', async (t) => {
   const cases: [object, RegExp][] = [
     [aClaim({ accessModes: ['ReadWriteOnce', 'ReadOnlyMany'] }), /can't be ReadOnlyMany/],
-    [aClaim({ volumeMode: 'Block' }), /no block device/],
-    [aClaim({ dataSource: { kind: 'PersistentVolumeClaim', name: 'old' } }), /begin empty/],
+    [aClaim({ volumeMode: 'Block' }), /not a block device/],
+    [aClaim({ dataSource: { kind: 'PersistentVolumeClaim', name: 'old' } }), /data sources are not supported/],
     [aClaim({ selector: { matchLabels: { disk: 'fast' } } }), /claim Selector is not supported/],
   ];
   for (const [claim, why] of cases) {

@@ -172,11 +172,11 @@ test('an event tells why a run is missing, or comes twice, when the clocks chang
   const scheduled = (time: string) => ({ 'batch.kubernetes.io/cronjob-scheduled-timestamp': time });
   t.deepEqual(told('2026-03-28T01:30:00Z', '2026-03-30T00:30:00Z'), [
     scheduled('2026-03-30T02:30:00+02:00'),
-    'A scheduled time before this one did not exist, because the clocks went forward in Europe/Berlin',
+    'An earlier scheduled time was skipped because the clocks went forward in Europe/Berlin',
   ]);
   t.deepEqual(told('2026-10-25T00:30:00Z', '2026-10-25T01:30:00Z'), [
     scheduled('2026-10-25T02:30:00+01:00'),
-    'The same scheduled time comes once more, because the clocks went back in Europe/Berlin',
+    'The same scheduled time occurs twice because the clocks went back in Europe/Berlin',
   ]);
   t.is(told('2026-10-25T00:30:00Z', '2026-10-25T01:30:00Z', '30 * * * *').length, 1);
 });

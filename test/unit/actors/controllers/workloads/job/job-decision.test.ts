@@ -231,7 +231,7 @@ test('an event tells that a pod which was evicted counts as a failure, unless a 
 test('where containers restart in place, the last exit code outlives the pod', (t) => {
   const template = { spec: { restartPolicy: 'OnFailure', containers: [{ name: 'c', image: 'x' }] } };
   const given = [{ backoffLimit: 2, template }, ['a ready restarts=2 exit=3']] as const;
-  t.deepEqual(told(...given), ['ContainerFailed: Pod a: c ended with exit code 3']);
+  t.deepEqual(told(...given), ['ContainerFailed: Pod a: c exited with code 3']);
   const conditions = [{ type: 'FailureTarget', status: 'True', reason: 'BackoffLimitExceeded' }];
   t.deepEqual(told(...given, { conditions }), [], 'it is told once');
 });

@@ -238,10 +238,10 @@ test('a pod that a silent node never ends is told of, with the ways out', (t) =>
   t.is(againAtMs, nowMs + 60_000);
   const later = decide(aSet(), [current], { pods: [aMember('0 new ready ending')], nowMs: nowMs + 60_000 });
   t.is(textOf(later.steps), 'PodNotEnding');
-  t.regex(toldBy(later), /node n1 doesn't say .*out-of-service:NoExecute, delete the node, or .* --force$/);
+  t.regex(toldBy(later), /node n1 has not confirmed .*out-of-service:NoExecute, delete the node, or .* --force$/);
   const held = { ...aMember('0 new Succeeded ending'), finalizers: ['example.com/backup'] };
   const kept = decide(aSet(), [current], { pods: [held], nowMs: nowMs + 60_000 });
-  t.is(toldBy(kept), 'Pod db-0 has ended, but example.com/backup keeps it');
+  t.is(toldBy(kept), 'Pod db-0 has terminated, but its deletion is blocked by finalizers: example.com/backup');
 });
 
 test('a claim that somebody else controls is told of when its pod is made, as the retention policy has no say', (t) => {
