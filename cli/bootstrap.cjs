@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 'use strict';
-// What starts Troupe in a checkout: runs on any Node ≥ 18 without dependencies, installs and builds what is missing, and hands over to the pinned Node 24.
+// The launcher for a checkout. It runs on any Node ≥ 18 without dependencies, installs and builds what is missing, and
+// hands over to the pinned Node 24.
 
 const { spawn, spawnSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
@@ -36,7 +37,7 @@ const others = ['bench', 'test'];
  */
 const serverFlags = fs.readFileSync(path.join(__dirname, 'node-flags'), 'utf8').trim().split(' ');
 
-/** npm's install runs `prepare`, which would wait for the lock of whoever started that install. */
+/** Set during our own npm install, whose `prepare` script would otherwise wait for the lock that this process holds. */
 const isInstalling = 'TROUPE_INSTALLING';
 const slowInstallMs = 60_000;
 
@@ -81,7 +82,10 @@ function main([command = 'up', ...rest]) {
   become(node, [...(program ?? [...serverFlags, path.join(root, 'build', 'bundle', 'main.js'), command]), ...rest]);
 }
 
-/** What npm runs in a checkout after it has installed, and before it packs. The bundle is made again, since a package holds nothing of earlier ones. */
+/**
+ * npm runs this in a checkout after installing and before packing. The bundle is rebuilt, so that a package contains no
+ * stale chunks.
+ */
 function prepare() {
   if (process.env[isInstalling]) return;
   const hasCompiler = () => fs.existsSync(path.join(root, 'node_modules', 'typescript'));
@@ -93,7 +97,7 @@ function prepare() {
   bundle(node);
 }
 
-/** With `-g`, npm installs the clone of a git URL in place of its dependencies, and then fails with thousands of lines. */
+/** With `-g`, npm installs a git URL's clone instead of its dependencies, and then fails with thousands of lines. */
 function refuseGlobalGitInstall() {
   const { _PACOTE_NO_PREPARE_: isClone, npm_config_global: isGlobal } = process.env;
   if (isClone && isGlobal === 'true')
@@ -101,15 +105,15 @@ function refuseGlobalGitInstall() {
 }
 
 /**
- * npm install by the lock file, unless that is what is installed. Not `npm ci`: it refuses a lock file that lacks optional packages for platforms which the
- * registry it was made with did not have.
+ * Runs npm install if the lock file has changed. `npm ci` would not work: it rejects a lock file that lacks the
+ * optional packages of some platforms.
  */
 function installIfStale() {
   unlessStamped(installStamp, installState(), () => step('Installing dependencies (npm install)', install));
 }
 
 function install() {
-  // `npm pack --dry-run` hands its options on.
+  // `npm pack --dry-run` passes its options on.
   const options = [
     '--no-dry-run',
     '--include=dev',
@@ -131,7 +135,10 @@ function install() {
     fail(`npm install failed with code ${npm.status}; its message stands above. Is the npm registry reachable?`);
 }
 
-/** npm asks a registry that can't be reached again and again for minutes, and is silent meanwhile. The hint comes from a thread of its own, since this one waits for npm. */
+/**
+ * npm silently retries an unreachable registry for minutes. A worker thread prints the hint, because this thread is
+ * blocked on npm.
+ */
 function hintIfSlow() {
   const hint =
     'npm still waits for the packages of its registry. If this goes on, see whether the registry answers: npm ping --fetch-retries=0 --fetch-timeout=9000\n';
@@ -139,7 +146,10 @@ function hintIfSlow() {
   return new Worker(`setTimeout(() => ${say}, ${slowInstallMs})`, { eval: true });
 }
 
-/** Of those who start at once one does the work, and the others wait for it. The kernel frees the lock of a process that died. */
+/**
+ * If several processes start at once, one does the work and the others wait. The kernel releases the lock if its holder
+ * dies.
+ */
 function unlessStamped(stamp, state, work) {
   if (readText(stamp) === state) return;
   fs.mkdirSync(buildFolder, { recursive: true });
@@ -153,7 +163,7 @@ function unlessStamped(stamp, state, work) {
   fs.closeSync(lock);
 }
 
-/** HTTP/2 headers may be lists since 24.7. */
+/** Node accepts HTTP/2 headers as raw lists since 24.7. */
 function isNewEnough() {
   const [major, minor] = process.versions.node.split('.').map(Number);
   return major > 24 || (major === 24 && minor >= 7);
@@ -170,7 +180,10 @@ function pinnedNode() {
   );
 }
 
-/** Compiles, generates the API's documents and bundles, unless no source changed since. Who runs only the bundle needn't wait for a look at the tests. */
+/**
+ * Compiles, generates the API documents and bundles, if any source has changed. With `onlyBundle`, changes to tests and
+ * benchmarks are ignored.
+ */
 function buildIfStale(node, onlyBundle = false) {
   const stamp = path.join(buildFolder, '.built');
   const settings = ['package-lock.json', 'tsconfig.json'].map((name) => path.join(root, name));
@@ -197,7 +210,7 @@ function bundle(node) {
   step('Bundling', () => mustRun(node, [path.join(root, 'tools', 'bundle.mjs')]));
 }
 
-/** Compiled files whose source is gone would still be found by the test runner. */
+/** Deletes compiled files whose source is gone, which the test runner would otherwise still find. */
 function removeOrphans() {
   for (const folder of [...bundled, ...others]) {
     for (const file of filesBelow(path.join(buildFolder, folder))) {
@@ -210,11 +223,11 @@ function removeOrphans() {
   }
 }
 
-/** Where Node can do so, the program takes the place of this process, which would else only wait in memory. */
+/** Replaces this process with `execve` if Node supports it, so that no idle launcher stays in memory. */
 function become(node, args) {
   if (process.execve) process.execve(node, [node, ...args], process.env);
   const child = spawn(node, args, { stdio: 'inherit' });
-  // The child gets the terminal's Ctrl-C itself and decides when it is done.
+  // The child receives the terminal's Ctrl-C directly and decides when to exit.
   process.on('SIGINT', () => {});
   for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
   child.on('error', (error) => fail(`${node} could not be started: ${error.message}`));
@@ -254,7 +267,8 @@ function stateOf(files) {
   const hash = createHash('sha1');
   for (const file of files.sort()) {
     const { mtimeMs, size } = fs.statSync(file);
-    // Whole seconds: archives, an image's layers among them, keep no more, and what is built there may not be built again.
+    // Whole seconds, because archives and image layers keep no more precision, and a build from one must not look
+    // stale.
     hash.update(`${path.relative(root, file)} ${Math.floor(mtimeMs / 1000)} ${size}\n`);
   }
   return hash.digest('hex');
