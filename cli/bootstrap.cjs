@@ -101,7 +101,7 @@ function prepare() {
 function refuseGlobalGitInstall() {
   const { _PACOTE_NO_PREPARE_: isClone, npm_config_global: isGlobal } = process.env;
   if (isClone && isGlobal === 'true')
-    fail('npm cannot install a git URL with -g. Run `npm pack URL`, then `npm install -g` with the file that it makes');
+    fail('npm cannot install a git URL with -g. Run `npm pack URL`, then `npm install -g` with the resulting file');
 }
 
 /**
@@ -130,9 +130,9 @@ function install() {
     env: { ...process.env, [isInstalling]: '1' },
   });
   void hint.terminate();
-  if (npm.error) fail(`npm could not be started: ${npm.error.message}. Debian 12: apt-get install npm`);
+  if (npm.error) fail(`failed to start npm: ${npm.error.message}. Debian 12: apt-get install npm`);
   if (npm.status !== 0)
-    fail(`npm install failed with code ${npm.status}; its message stands above. Is the npm registry reachable?`);
+    fail(`npm install failed with code ${npm.status}; see its output above. Is the npm registry reachable?`);
 }
 
 /**
@@ -141,7 +141,7 @@ function install() {
  */
 function hintIfSlow() {
   const hint =
-    'npm still waits for the packages of its registry. If this goes on, see whether the registry answers: npm ping --fetch-retries=0 --fetch-timeout=9000\n';
+    'npm is still waiting for its registry. If this continues, check that the registry is reachable: npm ping --fetch-retries=0 --fetch-timeout=9000\n';
   const say = `require('node:fs').writeSync(2, ${JSON.stringify(hint)})`;
   return new Worker(`setTimeout(() => ${say}, ${slowInstallMs})`, { eval: true });
 }
@@ -155,7 +155,7 @@ function unlessStamped(stamp, state, work) {
   fs.mkdirSync(buildFolder, { recursive: true });
   const lock = fs.openSync(path.join(buildFolder, '.lock'), 'w');
   const flock = (...flags) => spawnSync('flock', [...flags, '3'], { stdio: ['ignore', 2, 2, lock] }).status;
-  if (flock('--nonblock') === 1) step('Waiting for another process that installs or compiles', () => flock());
+  if (flock('--nonblock') === 1) step('Waiting for another process to finish installing or compiling', () => flock());
   if (readText(stamp) !== state) {
     work();
     fs.writeFileSync(stamp, state);
@@ -176,7 +176,7 @@ function pinnedNode() {
   if (binary) return binary;
   if (isNewEnough()) return process.execPath;
   return fail(
-    `no Node 24 for ${process.platform}-${process.arch} among the npm packages: install Node 24.7 or newer and start again with it`,
+    `npm has no Node 24 package for ${process.platform}-${process.arch}: install Node 24.7 or newer and start again with it`,
   );
 }
 
@@ -200,7 +200,7 @@ function build(node) {
   removeOrphans();
   const modules = path.join(root, 'node_modules');
   step('Compiling TypeScript', () => mustRun(node, [path.join(modules, 'typescript', 'bin', 'tsc'), '-p', root]));
-  step("Generating the API's type table and documents", () =>
+  step('Generating the API type table and OpenAPI documents', () =>
     mustRun(node, [path.join(buildFolder, 'tools', 'openapi', 'generate.js')]),
   );
   bundle(node);
@@ -230,7 +230,7 @@ function become(node, args) {
   // The child receives the terminal's Ctrl-C directly and decides when to exit.
   process.on('SIGINT', () => {});
   for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
-  child.on('error', (error) => fail(`${node} could not be started: ${error.message}`));
+  child.on('error', (error) => fail(`failed to start ${node}: ${error.message}`));
   child.on('exit', (code, signal) => {
     process.exitCode = code ?? (signal === 'SIGINT' ? 130 : 1);
   });
@@ -239,9 +239,7 @@ function become(node, args) {
 function mustRun(node, args) {
   const result = spawnSync(node, args, { cwd: root, stdio: ['ignore', 2, 2] });
   if (result.status !== 0)
-    fail(
-      `${path.relative(root, args[0])} failed with code ${result.status ?? result.signal}; its message stands above`,
-    );
+    fail(`${path.relative(root, args[0])} failed with code ${result.status ?? result.signal}; see its output above`);
 }
 
 function step(title, work) {

@@ -1,10 +1,10 @@
 #!/bin/sh
-# `troupe`: finds the Node that Troupe runs on and becomes it, so that no launcher stays in memory beside a server.
+# `troupe`: finds Troupe's Node and execs it, so that no launcher stays in memory beside a server.
 self=$(readlink -f "$0")
 root=${self%/*/*}
 node=node
 
-# npm installs Node below the package, where no other package and no PATH of a project sees it.
+# npm installs Node inside the package, where it affects neither other packages nor a project's PATH.
 find_node() {
   for place in "$root/node_modules/troupe" "$root"/node_modules/node-linux-* "$root"/../node-linux-*; do
     if [ -x "$place/bin/node" ]; then
@@ -23,7 +23,7 @@ export MALLOC_MMAP_THRESHOLD_=65536
 # Without a limit it keeps a heap for each thread, most of which are idle: 1 MB.
 export MALLOC_ARENA_MAX=2
 
-# In a checkout any Node from 18 installs the right one; that one compiles what changed and becomes the server.
+# In a checkout, any Node from 18 on installs the pinned one, which compiles what changed and then runs the command.
 if [ -e "$root/cli/bootstrap.cjs" ]; then
   if [ "$node" = node ]; then
     node "$root/cli/bootstrap.cjs" install || exit
@@ -32,9 +32,9 @@ if [ -e "$root/cli/bootstrap.cjs" ]; then
   exec "$node" "$root/cli/bootstrap.cjs" "$@"
 fi
 
-# HTTP/2 headers may be lists since 24.7.
+# Node accepts HTTP/2 headers as raw lists since 24.7.
 if [ "$node" = node ] && ! node -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 24 || (a == 24 && b >= 7) ? 0 : 1)'; then
-  echo "troupe: no Node came with the package (npm leaves optional ones out with --omit=optional), and there is no Node 24.7 or newer on the PATH" >&2
+  echo "troupe: Node 24.7 or newer not found: it is not on the PATH, and was not installed with the package (did npm run with --omit=optional?)" >&2
   exit 1
 fi
 
