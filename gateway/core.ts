@@ -127,10 +127,7 @@ export class ApiServer implements RequestHandler {
 
   #noted(error: unknown, request: ApiRequest): unknown {
     if (!(error instanceof StatusError)) {
-      this.parts.logger.error(
-        { error, method: request.method, target: request.target },
-        'a request failed unexpectedly',
-      );
+      this.parts.logger.error({ error, method: request.method, target: request.target }, 'request failed unexpectedly');
     }
     return error;
   }

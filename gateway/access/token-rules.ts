@@ -31,6 +31,6 @@ const OF_RSA: SigningAlgorithm = { name: 'RS256', hash: 'sha256' };
 export function algorithmOf({ asymmetricKeyType: type, asymmetricKeyDetails }: KeyObject): SigningAlgorithm {
   const found = type === 'rsa' ? OF_RSA : OF_CURVES[asymmetricKeyDetails?.namedCurve ?? ''];
   if (!found)
-    throw new Error(`a key of type ${type} signs no tokens: it must be of RSA, or of EC with P-256, P-384 or P-521`);
+    throw new Error(`cannot sign tokens with a key of type ${type}: use RSA, or EC with P-256, P-384 or P-521`);
   return found;
 }

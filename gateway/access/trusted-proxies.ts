@@ -31,7 +31,7 @@ export class TrustedProxies {
   /** Replaces the trusted CAs, also for open connections. Throws if the PEM contains no certificate. */
   trust(pem: string): void {
     const certificates = certificatesIn(pem).map((one) => new X509Certificate(one));
-    if (certificates.length === 0) throw new Error('there is no certificate in it');
+    if (certificates.length === 0) throw new Error('no certificate found');
     this.#authorities = certificates;
     for (const listener of this.#listeners) listener();
   }

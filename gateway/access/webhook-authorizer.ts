@@ -33,7 +33,7 @@ export class WebhookAuthorizer implements Authorizer {
       return this.#isMeant(spec) ? await this.#answerTo(spec) : NO_OPINION;
     } catch (error) {
       const { message } = error as Error;
-      this.#warnings.warn({ authorizer: this.rules.name, error: message }, 'an authorizer can not be asked');
+      this.#warnings.warn({ authorizer: this.rules.name, error: message }, 'failed to query the authorization webhook');
       return { ...(this.rules.refusesOnError ? REFUSED : NO_OPINION), error: message };
     }
   }
@@ -98,7 +98,7 @@ function sentSpec(spec: object, version: WebhookAuthorizerRules['reviewVersion']
 
 function decisionIn(review: unknown): AccessDecision {
   const status = isJsonObject(review) ? review['status'] : undefined;
-  if (!isJsonObject(status)) throw new Error('the answer has no status');
+  if (!isJsonObject(status)) throw new Error('the webhook response has no status');
   const { allowed, denied, reason: why } = status;
   const reason = typeof why === 'string' ? why : '';
   if (denied === true) return { allowed: false, reason, isFinal: true };

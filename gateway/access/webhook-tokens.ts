@@ -49,7 +49,7 @@ export class WebhookTokens implements TokenVerifier {
       this.#answers.keep(question, answer, this.rules.keptMs);
       return answer.user;
     } catch (error) {
-      this.#warnings.warn({ error: (error as Error).message }, 'the server that knows tokens can not be asked');
+      this.#warnings.warn({ error: (error as Error).message }, 'failed to query the token authentication webhook');
       return undefined;
     }
   }
@@ -58,10 +58,10 @@ export class WebhookTokens implements TokenVerifier {
 /** Throws if the response is malformed. */
 function userIn(review: unknown): User | undefined {
   const status = isJsonObject(review) ? review['status'] : undefined;
-  if (!isJsonObject(status)) throw new Error('the answer has no status');
+  if (!isJsonObject(status)) throw new Error('the webhook response has no status');
   if (status['authenticated'] !== true) return undefined;
   const { username, uid, groups, extra }: JsonObject = isJsonObject(status['user']) ? status['user'] : {};
-  if (typeof username !== 'string' || username === '') throw new Error('the answer names no user');
+  if (typeof username !== 'string' || username === '') throw new Error('the webhook response has no username');
   return authenticated({
     name: username,
     groups: textsIn(groups, 'groups'),

@@ -26,12 +26,12 @@ export class HealthResults {
   text(): string {
     const results = [...this.#results.values()];
     const lines = [
-      '# HELP kubernetes_healthcheck Whether a check of the health passed when it last ran.',
+      '# HELP kubernetes_healthcheck Whether a health check passed when it last ran.',
       '# TYPE kubernetes_healthcheck gauge',
       ...results.map(
         ({ name, type, isWell }) => `kubernetes_healthcheck{name="${name}",type="${type}"} ${Number(isWell)}`,
       ),
-      '# HELP kubernetes_healthchecks_total How often checks of the health passed and failed.',
+      '# HELP kubernetes_healthchecks_total Number of health check runs by result.',
       '# TYPE kubernetes_healthchecks_total counter',
       ...results.flatMap(totals),
       '# HELP process_start_time_seconds When the process started, in seconds since 1970.',

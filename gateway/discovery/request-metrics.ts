@@ -58,7 +58,7 @@ export class RequestMetrics {
       lines.push(`apiserver_request_total{${labelsOf(series)},code="${series.code}"} ${series.count}`);
     }
     lines.push(
-      '# HELP apiserver_request_duration_seconds Time from the request to its answer; watches count until they begin.',
+      '# HELP apiserver_request_duration_seconds Time from request to response; for watches, until the stream starts.',
       '# TYPE apiserver_request_duration_seconds histogram',
     );
     for (const merged of this.#byVerb()) lines.push(...histogramLines(merged));

@@ -21,7 +21,7 @@ const END_STREAM = 1;
 const starts = new PacedStarts();
 const ignore = () => undefined;
 const overdue = new OverdueBodies<ServerHttp2Stream>((stream) => {
-  refuse(stream, {}, new ServiceUnavailableError('the request did not arrive within a minute, so nothing was done'));
+  refuse(stream, {}, new ServiceUnavailableError('the request was not received within a minute and was not processed'));
 });
 
 /**

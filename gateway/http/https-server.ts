@@ -68,7 +68,7 @@ class ListenError extends Error {
     cause: Error,
   ) {
     const why = code === 'EADDRINUSE' ? 'the port is in use by another process' : cause.message;
-    super(`can't listen on ${host}:${port}: ${why}`, { cause });
+    super(`failed to listen on ${host}:${port}: ${why}`, { cause });
   }
 }
 

@@ -41,7 +41,7 @@ export class LongAnswers {
     if (response.run) return response;
     const length = byteLength(response.body);
     if (length <= CHUNK_BYTES || this.#untakenBytes + length <= this.untakenBytesMax) return response;
-    return errorResponse(new TooManyRequestsError('too many long answers are under way'));
+    return errorResponse(new TooManyRequestsError('too many large responses are in flight'));
   }
 
   /**

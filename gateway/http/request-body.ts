@@ -69,7 +69,7 @@ class UnfinishedBody {
     this.#counted = this.#length;
     if (this.#length > BODY_BYTES_MAX) this.#refuse(tooLargeError());
     else if (unfinishedBytes > UNFINISHED_BYTES_MAX)
-      this.#refuse(new TooManyRequestsError('too many request bodies are under way'));
+      this.#refuse(new TooManyRequestsError('too many request bodies are in flight'));
   }
 
   #refuse(error: StatusError): void {

@@ -50,7 +50,7 @@ export class NodeServer implements RequestHandler {
       if (error instanceof StatusError) return textResponse(error.code, `${error.message}\n`);
       this.parts.logger.error(
         { error, node: this.node, target: request.target },
-        'a request to a node failed unexpectedly',
+        'request to a node failed unexpectedly',
       );
       return textResponse(500, 'unexpected error\n');
     }

@@ -34,7 +34,7 @@ export function decodeContinue(text: string): ContinueToken {
   } catch {
     // Reported below.
   }
-  throw new BadRequestError('invalid continue token: continue key is not valid: it was not made by this server');
+  throw new BadRequestError('invalid continue token: continue key is not valid: it was not issued by this server');
 }
 
 const EXPIRED =

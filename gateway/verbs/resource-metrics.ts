@@ -40,7 +40,8 @@ async function measured(
   what: Measured,
   entries: readonly CacheEntry[],
 ): Promise<CacheEntry[]> {
-  if (!parts.usage) throw new ServiceUnavailableError('this server reaches no nodes');
+  if (!parts.usage)
+    throw new ServiceUnavailableError('resource metrics are not available: this server has no connection to nodes');
   const nodes = entries.map((entry) => what.nodeOf(entry)).filter((node) => node !== undefined);
   const usages = await parts.usage.ofAll(nodes);
   return entries.flatMap((entry) => {

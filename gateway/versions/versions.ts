@@ -13,7 +13,10 @@ import { builtInVersion, type Version } from './version.js';
 import { VersionAsks } from './version-asks.js';
 
 const noRules = {
-  handle: () => Promise.reject(new NotImplementedError('this server writes no versions that are not stored')),
+  handle: () =>
+    Promise.reject(
+      new NotImplementedError('this server does not support writes in a version other than the storage version'),
+    ),
 };
 
 /** The number of objects checked per event loop turn. */

@@ -170,9 +170,7 @@ export class WatchHub {
 
   /** Closes, with a 410, a watch that was sent changes which the store has since lost. */
   #expire(watcher: Watcher): void {
-    watcher.write(
-      errorLine(new GoneError('too old resource version: the store has lost what came after it').toStatus()),
-    );
+    watcher.write(errorLine(new GoneError('too old resource version: the store has lost later changes').toStatus()));
     this.#end(watcher);
   }
 

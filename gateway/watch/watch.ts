@@ -94,7 +94,7 @@ class WatchRun {
       // temporarily unreadable.
       if (error instanceof StoreAwayError || error instanceof ServiceUnavailableError) return this.#watcher.end();
       if (error instanceof StatusError) return this.#fail(error);
-      this.#logger.error({ error, type: this.#cache.type }, 'a watch failed unexpectedly');
+      this.#logger.error({ error, type: this.#cache.type }, 'watch failed unexpectedly');
       this.#fail(new GoneError('the watch could not be continued'));
     });
   }

@@ -60,7 +60,7 @@ async function changesOnlyWhatItMay(t: ExecutionContext, release: string, settin
 function begun(log: string): string[] {
   const lines = log.split('\n').filter((line) => line.includes('were inactive until now'));
   const told = lines.map((line) => JSON.parse(line) as { msg: string; count: number; first: string[] });
-  return told.map(({ msg, count, first }) => `${msg.split(' ')[0]}: ${first.join(' ')}, ${count} in all`).sort();
+  return told.map(({ msg, count, first }) => `${msg.split(' ')[1]}: ${first.join(' ')}, ${count} in all`).sort();
 }
 
 const atFixedTime = whyNoFixedTime ? test.skip : test;

@@ -87,7 +87,7 @@ export async function logToWebSocket(node: BusStream, socket: MessageSocket, pro
     await log.copyTo({ write: (bytes) => socket.send(isText ? Buffer.from(bytes).toString('base64') : bytes) });
     socket.close();
   } catch {
-    socket.close(1011, 'the log broke off');
+    socket.close(1011, 'the log stream was interrupted');
   } finally {
     log.close();
   }

@@ -75,7 +75,7 @@ export class HttpProxy implements RequestProxy {
 
   async #connect(target: ProxyTarget): Promise<Duplex> {
     if (this.#connections >= streamLimits.sessionsMax)
-      throw new TooManyRequestsError('too many requests are being passed on, please try again later');
+      throw new TooManyRequestsError('too many requests are being proxied, please try again later');
     this.#connections++;
     try {
       const socket = await connectTo(this.bus, target);
@@ -149,7 +149,7 @@ function answered(call: ProxyCall, response: IncomingMessage): ApiResponse {
   const { statusCode: status = 0 } = response;
   if (status < 200 || status > 599) {
     response.destroy();
-    throw unreachable(new Error(`it answered with the status code ${status}`));
+    throw unreachable(new Error(`the server responded with status code ${status}`));
   }
   const encoding = headers['content-encoding'];
   const isPage = /^text\/html\b/i.test(String(headers['content-type'])) && headers['location'] === undefined;

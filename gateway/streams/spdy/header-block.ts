@@ -19,7 +19,7 @@ export class HeaderBlockReader {
   constructor() {
     this.#inflate.on('data', (part: Buffer) => this.#collect(part));
     this.#inflate.on('error', (error) =>
-      this.#fail?.(new SpdyProtocolError(`a header block can't be inflated: ${error.message}`)),
+      this.#fail?.(new SpdyProtocolError(`failed to inflate a header block: ${error.message}`)),
     );
   }
 
@@ -50,13 +50,13 @@ function parsePairs(bytes: Buffer): SpdyHeaders {
   const headers = new Map<string, string>();
   let at = 0;
   const number = () => {
-    if (at + 4 > bytes.length) throw new SpdyProtocolError('a header block ends too early');
+    if (at + 4 > bytes.length) throw new SpdyProtocolError('a header block is truncated');
     at += 4;
     return bytes.readUInt32BE(at - 4);
   };
   const text = () => {
     const length = number();
-    if (at + length > bytes.length) throw new SpdyProtocolError('a header block ends too early');
+    if (at + length > bytes.length) throw new SpdyProtocolError('a header block is truncated');
     at += length;
     return bytes.toString('utf8', at - length, at);
   };

@@ -106,7 +106,7 @@ export class SpdyStream {
   async #room(wanted: number): Promise<number> {
     const { sessionWindow } = this.carrier;
     for (;;) {
-      if (this.#isGone || this.#isLocalEnded) throw new StreamGoneError('the stream is over');
+      if (this.#isGone || this.#isLocalEnded) throw new StreamGoneError('the stream is closed');
       const room = this.carrier.isWindowed ? Math.min(wanted, this.window.left, sessionWindow.left) : wanted;
       if (room > 0) {
         this.window.spend(room);

@@ -33,7 +33,7 @@ export function acceptWebSocket(
   clock: Clock,
 ): Promise<MessageSocket> {
   const version = headerOf(request, 'sec-websocket-version');
-  if (request.method !== 'GET') throw new BadRequestError('a WebSocket begins with a GET request');
+  if (request.method !== 'GET') throw new BadRequestError('a WebSocket handshake requires a GET request');
   if (version !== '13' && version !== '8')
     throw new BadRequestError(`WebSocket version ${version ?? 'unset'} is not supported`);
   if (!/^[+/0-9A-Za-z]{22}==$/.test(headerOf(request, 'sec-websocket-key') ?? ''))
@@ -43,7 +43,7 @@ export function acceptWebSocket(
   const handshake: Handshake = { method: request.method, url: request.target, headers, chosenProtocol: protocol };
   return new Promise((resolve, reject) => {
     // `ws` does not call back if the client has already disconnected or its protocols are rejected.
-    const gone = () => reject(new BadRequestError('the WebSocket ended before it began'));
+    const gone = () => reject(new BadRequestError('the WebSocket closed during the handshake'));
     if (socket.destroyed) return gone();
     socket.once('close', gone);
     server.handleUpgrade(handshake as unknown as IncomingMessage, socket, Buffer.from(head), (webSocket) => {

@@ -75,7 +75,7 @@ test('only who may do everything ends the enforcement', async (t) => {
     const originator = { username: 'jane', groups, class: 'user' };
     return () => guard.check({ key, object: kubeSystem(isOn), oldObject: kubeSystem(true), originator } as never);
   };
-  t.throws(change([], false), { message: /must have cluster-admin privileges to end the enforcement/ });
+  t.throws(change([], false), { message: /must have cluster-admin privileges to disable the enforcement/ });
   t.notThrows(change([], true));
   t.notThrows(change([], false, 'shop'));
   t.notThrows(change(['system:masters'], false));

@@ -10,9 +10,9 @@ test('a file of tokens names their users, with quotes where groups have commas',
   t.deepEqual(tokens.verify('xyz'), { name: 'joe "j"', groups: ['system:authenticated'] });
   t.is(tokens.verify('abd'), undefined);
   const refused: readonly (readonly [string, RegExp])[] = [
-    ['abc,jane', /^line 1: it must have a token, a user and a uid$/],
-    ['abc,jane,1\nabc,joe,2', /^line 2: its token stands in another line/],
-    [',jane,1', /^line 1: its token is empty$/],
+    ['abc,jane', /^line 1: a token, a user and a uid are required$/],
+    ['abc,jane,1\nabc,joe,2', /^line 2: the token also appears on another line/],
+    [',jane,1', /^line 1: the token is empty$/],
     ['"abc,jane,1', /^line 1: a quote is missing/],
   ];
   for (const [text, message] of refused) t.throws(() => new ListedTokens(text), { message });

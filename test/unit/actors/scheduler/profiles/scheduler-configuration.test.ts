@@ -235,7 +235,7 @@ const refusals: readonly (readonly [what: string, yaml: string, ...lines: string
   [
     'filters that nodes hold to anyway',
     'profiles: [{plugins: {filter: {disabled: [{name: NodeResourcesFit}, {name: NodePorts}]}}}]',
-    "profiles[0].plugins.filter: NodePorts, NodeResourcesFit can't be disabled: nodes refuse pods that don't pass",
+    'profiles[0].plugins.filter: NodePorts, NodeResourcesFit cannot be disabled: nodes reject pods that fail these filters',
   ],
   [
     'an unknown strategy',

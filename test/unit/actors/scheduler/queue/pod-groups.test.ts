@@ -38,7 +38,7 @@ test('nothing is bound while one of the least number has no place, and others ge
   t.deepEqual(hall.perNode(), { '': 3 });
   t.is(
     message(hall.pod('c')),
-    '0/2 nodes are available: 2 Insufficient cpu. pod group default/g needs places for 3 pods and there are 2',
+    '0/2 nodes are available: 2 Insufficient cpu. pod group default/g needs room for 3 pods, but there is room for only 2',
   );
   hall.put('pods', aPod('alone', { cpu: '4' }));
   await hall.settle();

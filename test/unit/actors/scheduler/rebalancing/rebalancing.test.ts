@@ -43,7 +43,7 @@ test('a pod on a node that was tainted since goes where a place is free, and is 
   t.deepEqual(evicted(hall), ['web']);
   t.deepEqual(
     hall.events.filter(({ reason }) => reason === 'Rebalanced').map(({ message }) => message),
-    ['Evicted to find a better place: n1: node(s) had untolerated taint(s); there is a place on n2'],
+    ['Evicted for rebalancing: n1: node(s) had untolerated taint(s); the pod fits on n2'],
   );
 });
 

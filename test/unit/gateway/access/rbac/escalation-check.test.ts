@@ -95,7 +95,7 @@ test('lists that multiply to more rights than can be checked are refused', async
   const many = Array.from({ length: 200 }, (_, i) => `v${i}`);
   const { asJane } = await start(t);
   const said = await asJane('POST', 'clusterroles', aRole('huge', { apiGroups: many, resources: many, verbs: many }));
-  t.regex(String(said), /its rules give 8000000 single rights, which are too many to check$/);
+  t.regex(String(said), /its rules expand to 8000000 individual permissions, which is too many to check$/);
 });
 
 test('an update or an apply that creates needs the right to create', async (t) => {
