@@ -28,7 +28,7 @@ test('the flags say which authority and which headers, and a file of no use is r
   t.true((await open(file)).isAllowed('anybody'));
 
   const flag = '--requestheader-client-ca-file';
-  await t.throwsAsync(open(empty), { message: `${flag} ${empty}: there is no certificate in it` });
+  await t.throwsAsync(open(empty), { message: `${flag} ${empty}: no certificate found` });
   await t.throwsAsync(open(path.join(folder, 'none')), { message: /^--requestheader-client-ca-file \S+none: ENOENT/ });
   await t.throwsAsync(open(file, { requestheaderGroupHeaders: 'X-Team,' }), {
     message: '--requestheader-group-headers: empty value in "X-Team,"',

@@ -27,10 +27,7 @@ test('keys come from files of any kind, and what is of no use is refused with it
   const flag = '--service-account-signing-key-file';
   for (const [name, why] of [
     [file('empty', 'x'), 'no PEM-encoded key found'],
-    [
-      file('ed25519', weak),
-      'a key of type ed25519 signs no tokens: it must be of RSA, or of EC with P-256, P-384 or P-521',
-    ],
+    [file('ed25519', weak), 'cannot sign tokens with a key of type ed25519: use RSA, or EC with P-256, P-384 or P-521'],
   ] as const)
     t.throws(() => tokenRules({ serviceAccountSigningKeyFile: name }), { message: `${flag} ${name}: ${why}` });
   t.throws(() => tokenRules({ serviceAccountIssuer: ['https://x y'] }), {

@@ -49,7 +49,7 @@ const echo = proxyTo((request, response) => {
 
 test('a status code that HTTP does not have is an error', async (t) => {
   const odd = proxyTo((_request, response) => response.writeHead(999).end());
-  await t.throwsAsync(odd.pass(aCall('/')), { instanceOf: StatusError, message: /answered with the status code 999/ });
+  await t.throwsAsync(odd.pass(aCall('/')), { instanceOf: StatusError, message: /responded with status code 999/ });
 });
 
 test('a page of tags that never end is looked through once', async (t) => {
