@@ -118,7 +118,7 @@ test('npm install -g of a git URL, which npm cannot do, is refused', async (t) =
 
 test('where npm waits for a registry that does not answer, a line says so and which command shows why', async (t) => {
   const { folder, start, calls, log } = aCheckout(t);
-  const isSaid = `grep -q 'see whether the registry answers: npm ping ' ${log}`;
+  const isSaid = `grep -q 'check that the registry is reachable: npm ping ' ${log}`;
   writeFileSync(
     path.join(folder, 'path', 'npm'),
     `#!/bin/sh\nuntil ${isSaid}; do sleep 0.1; done\necho said >> ${folder}/calls\n`,

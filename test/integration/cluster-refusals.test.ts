@@ -93,7 +93,7 @@ real('settings that can work nowhere are refused before anything is tried', asyn
       "troupe: /nowhere/at/all can't be read: ENOENT: no such file or directory, open '/nowhere/at/all'",
       'troupe: --bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',
       'troupe: --cluster "a.b" is not a valid name: use at most 63 lowercase letters, digits and dashes',
-      'troupe: "a_b-1" can\'t be a node\'s name: use lower-case letters, digits, dashes and dots in --name, at most 63 in all',
+      'troupe: "a_b-1" is not a valid node name: use at most 63 lowercase letters, digits, dashes and dots in --name',
     ],
   );
 });
@@ -127,7 +127,7 @@ real('a node without a host says what it waits for, and is ready once there is o
   const place = placeOf(t);
   const [nats, redis] = await Promise.all([place.nats(), place.redis()]);
   const node = place.start('node', '--bus', nats.url, '--runtime', 'simulated', '--nodes', '3');
-  await node.prints(/^Waiting: .*: no host answers$/m);
+  await node.prints(/^Waiting: .*: no host is responding$/m);
   place.start('host', '--bus', nats.url, '--store', redis.url);
   await node.prints(/ ready after/);
   t.is(node.output.match(/Waiting/g)!.length, 1, 'it says so once');

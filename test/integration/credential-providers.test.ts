@@ -111,7 +111,7 @@ test('what is wrong in the file is said with its place', (t) => {
       message: new RegExp(`config.json: providers\\[0]\\.${field}: .*$`),
     });
   }
-  t.throws(() => readCredentialProviders('config.json'), { message: /are used together$/ });
+  t.throws(() => readCredentialProviders('config.json'), { message: /must be used together$/ });
 });
 
 withDocker(

@@ -47,7 +47,7 @@ check('what was acknowledged is there after a stop and a start, with the same ce
   const ca = authority();
   const stopped = await first.stop('SIGINT');
   t.is(stopped.code, 0);
-  t.regex(stopped.output, /SIGINT: stopping; the state stays in .*\n$/);
+  t.regex(stopped.output, /SIGINT: stopping; the data is kept in .*\n$/);
   const second = await startTroupe(t, { data });
   t.deepEqual(await second.kubectl.get('cm one'), kept);
   t.is(authority(), ca);
@@ -120,7 +120,7 @@ check("somebody else's folder is refused and left as it is, by up and by down", 
   t.regex(await refusal(data), /^troupe: [^\n]*data\.mdb[^\n]*\n$/);
   t.deepEqual(contentOf(data), before);
   const refused = await t.throwsAsync(runTroupe(['down', '--purge', '--data', data]));
-  t.regex(refused!.message, /is no data folder of Troupe; nothing was touched/);
+  t.regex(refused!.message, /is not a Troupe data directory; nothing was changed/);
   t.deepEqual(contentOf(data), before);
 });
 
@@ -155,7 +155,10 @@ check('a file in the place of the data folder is named in one line, and left as 
   const file = path.join(aFolder(t), 'web.yaml');
   writeFileSync(file, 'kind: Pod\n');
   for (const data of [file, path.join(file, 'data')])
-    t.is(await refusal(data), `troupe: ${data} can't be the data folder: it is a file, or lies below one\n`);
+    t.is(
+      await refusal(data),
+      `troupe: failed to create data directory ${data}: the path, or one of its parents, is a file\n`,
+    );
   t.is(readFileSync(file, 'utf8'), 'kind: Pod\n');
 });
 
@@ -163,7 +166,7 @@ check(
   'a data folder where no folders can be made is refused in one line, by every command that makes one',
   async (t) => {
     const line =
-      "troupe: /proc/x can't be the data folder: cannot create directories in /proc. Choose another with --data\n";
+      'troupe: failed to create data directory /proc/x: cannot create directories in /proc. Choose another directory with --data\n';
     t.is(await refusal('/proc/x'), line);
     const host = ['host', '--bus', 'nats://127.0.0.1:1', '--store', 'redis://127.0.0.1:1', '--data', '/proc/x'];
     for (const command of [['up', '--detach', '--data', '/proc/x'], host])
@@ -175,7 +178,7 @@ check('a data folder that this user may not write to is named by up and by down,
   const data = aFolder(t);
   chmodSync(data, 0o500);
   const nobody = process.getuid!() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
-  const line = `troupe: this user may not write to ${data}: be its owner, or name another folder with --data\n`;
+  const line = `troupe: no write permission for data directory ${data}: run as its owner, or choose another directory with --data\n`;
   for (const command of [['up'], ['up', '--detach'], ['down'], ['down', '--purge', '--yes']]) {
     const refused = await t.throwsAsync<Error & { stderr: string }>(runTroupe([...command, '--data', data], nobody));
     t.is(refused!.stderr, line, command.join(' '));
@@ -186,9 +189,9 @@ check('a second start beside a running one attaches to it, and its end leaves th
   const troupe = await startTroupe(t, { data: aFolder(t) });
   const second = new TroupeProcess({ data: troupe.dataFolder });
   await second.ready();
-  t.regex(second.output, new RegExp(`^Troupe runs already \\(process ${troupe.pid}, simulated runtime\\)`));
+  t.regex(second.output, new RegExp(`^Troupe is already running \\(process ${troupe.pid}, simulated runtime\\)`));
   t.true(second.output.includes(troupe.url));
-  t.notRegex(second.output, /upgrade/);
+  t.notRegex(second.output, /different version/);
   await second.stop('SIGINT');
   t.is(await troupe.kubectl.ok('get --raw /readyz'), 'ok');
 });
@@ -201,7 +204,7 @@ check('after an upgrade, a second start says that the running process is of anot
   const second = await new TroupeProcess({ data: troupe.dataFolder }).ready();
   t.regex(
     second.output,
-    new RegExp(`^That process is of another version, [^\\n]*kill ${troupe.pid}, then npm start`, 'm'),
+    new RegExp(`^That process runs a different version [^\\n]*kill ${troupe.pid}, then npm start`, 'm'),
   );
   await second.stop('SIGINT');
 });
@@ -233,7 +236,10 @@ check(
     t.false(existsSync(second.dataFolder));
     const before = contentOf(path.join(first.dataFolder, 'store'));
     const refused = await t.throwsAsync(runTroupe(['down', '--purge', '--data', first.dataFolder]));
-    t.regex(refused!.message, /the cluster in \S+ runs \(process \d+, https:\S+\): .*--yes; nothing was touched$/m);
+    t.regex(
+      refused!.message,
+      /the cluster in \S+ is running \(process \d+, https:\S+\): .*--yes; nothing was changed$/m,
+    );
     t.deepEqual(contentOf(path.join(first.dataFolder, 'store')), before);
     t.is(await first.kubectl.ok('get --raw /readyz'), 'ok');
   },
@@ -266,7 +272,7 @@ check('a start without flags goes on with the nodes that the cluster had', async
   await second.stop();
   const third = await startTroupe(t, { data, asBefore: true, flags: ['--nodes', '2'] });
   t.is((await nodes(third)).length, 2);
-  t.regex(third.output, /^--nodes 2 makes simulated nodes: their containers aren't real\.$/m);
+  t.regex(third.output, /^--nodes 2 creates simulated nodes, which run no real containers\.$/m);
 });
 
 check('a start without flags opens nothing that was closed, and says where the API no longer listens', async (t) => {
@@ -281,7 +287,7 @@ check('a start without flags opens nothing that was closed, and says where the A
   const { port } = new URL(first.url);
   await first.stop();
   const second = await startTroupe(t, { data, asBefore: true, api: '', flags });
-  const closed = `The API listens on 127.0.0.1 only. The last start had --api 127.0.0.2:${port}\n`;
+  const closed = `The API listens on 127.0.0.1 only. The last start used --api 127.0.0.2:${port}\n`;
   await until(
     async () => second.output,
     (output) => output.includes(closed),
@@ -292,10 +298,10 @@ check('a start without flags opens nothing that was closed, and says where the A
 check('a second start says which of its flags the running cluster does not take', async (t) => {
   const troupe = await startTroupe(t, { data: aFolder(t), nodes: 2 });
   const second = await new TroupeProcess({ data: troupe.dataFolder, nodes: 5, flags: ['--rebalance'] }).ready();
-  t.regex(second.output, /^It goes on as it was started, without --nodes 5, --rebalance\. .*npm run down -- --data/m);
+  t.regex(second.output, /^The running cluster ignores --nodes 5, --rebalance\. .*npm run down -- --data/m);
   await second.stop('SIGINT');
   const third = await new TroupeProcess({ data: troupe.dataFolder, nodes: 2 }).ready();
-  t.notRegex(third.output, /as it was started/);
+  t.notRegex(third.output, /running cluster ignores/);
   await third.stop('SIGINT');
 });
 
@@ -312,9 +318,9 @@ check(
     writeFileSync(path.join(own, 'pods', 'volume'), 'precious');
     mkdirSync(path.join(data, 'redis'));
     const { stderr } = await runTroupe(['down', '--purge', '--data', data]);
-    t.regex(stderr, /stays what isn't its: node, redis\.$/m);
+    t.regex(stderr, /Kept unrelated files in \S+: node, redis\.$/m);
     t.deepEqual(readdirSync(data).sort(), ['node', 'redis']);
-    t.regex((await runTroupe(['down', '--purge', '--data', data])).stderr, /^There is no cluster/m);
+    t.regex((await runTroupe(['down', '--purge', '--data', data])).stderr, /^No cluster found/m);
     t.is(readFileSync(path.join(own, 'pods', 'volume'), 'utf8'), 'precious');
     await runTroupe(['down', '--purge', '--yes', '--data', own]);
     t.is(await node.ended(), 0, 'the node was stopped before its folder was deleted');

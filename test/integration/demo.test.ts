@@ -59,7 +59,7 @@ test.serial('with simulated pods, the page says so and each answer comes from th
     for (let i = 0; i < 6; i++) names.add((await whoAnswers(url)).pod);
     t.is(names.size, 3);
     const page = await (await fetch(url)).text();
-    t.regex(page, /The pod is simulated/);
+    t.regex(page, /This pod is simulated/);
     t.notRegex(page, /\{\{/);
   });
 });

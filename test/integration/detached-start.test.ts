@@ -15,11 +15,11 @@ test('a detached start ends when the cluster answers, again does nothing, and do
   const start = ['up', '-d', '--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
   const { stderr } = await runTroupe(start);
   t.teardown(() => runTroupe(['down', '--purge', '--yes', '--data', data]));
-  t.regex(stderr, /Troupe is ready after[^]*Try next:[^]*runs in the background/);
+  t.regex(stderr, /Troupe is ready after[^]*Try next:[^]*is running in the background/);
   const run = runningCluster(data);
   const { stdout } = await runTroupe(['k', 'get', 'nodes', '--kubeconfig', path.join(data, 'admin.kubeconfig')]);
   t.regex(stdout, /node-1 +Ready/);
-  t.regex((await runTroupe(start)).stderr, /runs already \(process \d+, simulated runtime\)\.\n/);
+  t.regex((await runTroupe(start)).stderr, /is already running \(process \d+, simulated runtime\)\.\n/);
   t.deepEqual(runningCluster(data), run);
   await runTroupe(['down', '--purge', '--yes', '--data', data]);
   t.false(existsSync(data));
@@ -40,7 +40,7 @@ checkDocker(
     const data = newDataFolder();
     t.teardown(() => runTroupe(['down', '--purge', '--yes', '--data', data]));
     const start = ['up', '--detach', '--runtime', 'docker', '--nodes', '3', '--api', '127.0.0.1:0', '--data', data];
-    t.regex((await runTroupe(start)).stderr, /^Docker runs one node, not 3\. .*--runtime simulated$/m);
+    t.regex((await runTroupe(start)).stderr, /^The docker runtime runs one node, not 3\. .*--runtime simulated$/m);
   },
 );
 

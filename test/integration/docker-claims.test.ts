@@ -62,7 +62,10 @@ check('a volume that is retained stays when its claim goes, and with the state, 
   const log = path.join(troupe.dataFolder, 'claimed-volumes', foldersOf(troupe)[0]!, 'pg', 'log');
   t.is(readFileSync(log, 'utf8'), 'started\n');
   const { stdout, stderr } = await runTroupe(['down', '--purge', '--data', troupe.dataFolder]);
-  t.regex(stdout + stderr, /The state has the volumes of these claims: default\/data-db-0\.\n/);
+  t.regex(
+    stdout + stderr,
+    /The data directory holds the volumes of these PersistentVolumeClaims: default\/data-db-0\.\n/,
+  );
   t.false(existsSync(log));
 });
 

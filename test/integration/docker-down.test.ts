@@ -56,16 +56,16 @@ check(
     for (const name of ['cluster-id', 'store'])
       cpSync(path.join(troupe.dataFolder, name), path.join(copy, name), { recursive: true });
     await t.throwsAsync(runTroupe(['up', '--data', copy, '--runtime', 'docker', '--api', '127.0.0.1:0']), {
-      message: /is a copy of .*, whose cluster runs: .* --runtime simulated/,
+      message: /is a copy of .*, which is running, .* --runtime simulated/,
     });
     const down = await runTroupe(['down', '--data', copy]);
-    t.regex(down.stdout + down.stderr, /^No container was touched: they belong to /m);
+    t.regex(down.stdout + down.stderr, /^Left the containers running: they belong to /m);
     t.is(await containerId(), before);
 
     const kept = await runTroupe(['down', '--keep-pods', '--data', troupe.dataFolder]);
-    t.regex(kept.stdout + kept.stderr, /^Pods run on\. /m);
+    t.regex(kept.stdout + kept.stderr, /^Pods keep running\. /m);
     const ended = await runTroupe(['down', '--data', troupe.dataFolder]);
-    t.regex(ended.stderr, /^Ending 1 pod \(22 s at most\) …$/m);
+    t.regex(ended.stderr, /^Terminating 1 pod \(at most 22 s\) …$/m);
     const volumes = path.join(troupe.dataFolder, 'claimed-volumes');
     t.is(readFileSync(path.join(volumes, readdirSync(volumes)[0]!, 'log'), 'utf8'), 'asked\nsaved\n');
   },

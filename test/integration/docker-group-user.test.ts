@@ -137,6 +137,6 @@ check('an engine that the user may not use is there all the same, and the start 
   t.is(code, 1);
   t.regex(
     output,
-    new RegExp(`^troupe: this user may not use the Docker Engine at unix://${socket}: [^\\n]*usermod[^\\n]*\\n$`),
+    new RegExp(`^troupe: permission denied for the Docker Engine at unix://${socket}: [^\\n]*usermod[^\\n]*\\n$`),
   );
 });

@@ -86,7 +86,7 @@ async function runsACluster(t: ExecutionContext, user: User): Promise<void> {
   t.is(clusters.find(({ folder }) => folder === path.join(user.folder, '.troupe'))?.nodes, 1);
   const down = await user.runs('down');
   t.is(down.code, 0, down.output);
-  t.regex(down.output, /`troupe up` runs it again/);
+  t.regex(down.output, /`troupe up` starts the cluster again/);
   t.deepEqual(await ended, [0, null]);
 }
 

@@ -39,7 +39,7 @@ async function assertServed(t: ExecutionContext, k: KubectlSession, start: strin
 onOwnMachine('a new cluster takes a range that no network of its machine has, and keeps it', async (t, machine) => {
   await addNetwork(machine);
   const troupe = await machine.start();
-  t.regex(troupe.output, /Services get addresses of 10\.112\.0\.0\/12: .*\(10\.96\.0\.0\/24 at outside\)/);
+  t.regex(troupe.output, /Using Service CIDR 10\.112\.0\.0\/12, .*\(10\.96\.0\.0\/24 at outside\)/);
   await machine.ip('address del 10.96.0.77/24 dev outside');
   await troupe.restartGateway();
   await assertServed(t, troupe.kubectl, '10.112.0');
@@ -50,7 +50,7 @@ onOwnMachine('a new cluster takes a range that no network of its machine has, an
   t.deepEqual((await machine.ip('route show dev lo')).match(/^\S+/gm), ['10.96.0.0/12'], "the other cluster's stays");
   await other.stop();
   const again = ['up', '--data', other.dataFolder, '--api', '127.0.0.1:0', '--service-cidr', '172.28.0.0/16'];
-  const refused = { message: /have addresses of 10\.96\.0\.0\/12, which can't change/ };
+  const refused = { message: /cannot be changed: this cluster already uses 10\.96\.0\.0\/12/ };
   await t.throwsAsync(runTroupe(again, machine.owner), refused);
 });
 
@@ -64,10 +64,13 @@ onOwnMachine(
     rmSync(path.join(data, 'network.json'));
     await addNetwork(machine);
     const undecided = await machine.start({ data });
-    t.regex(undecided.output, /^--network on would open ports of this machine: default\/web \(30080\/TCP\)\.$/m);
+    t.regex(undecided.output, /^--network on would open these ports on this machine: default\/web \(30080\/TCP\)\.$/m);
     await undecided.stop();
     const switchedOn = await machine.start({ data, flags: ['--network', 'on'] });
-    t.regex(switchedOn.output, /lead nowhere: .*\(10\.96\.0\.0\/24 at outside\)\. Give that network other addresses/);
+    t.regex(
+      switchedOn.output,
+      /Service routing is disabled: .*\(10\.96\.0\.0\/24 at outside\)\. Give that network other addresses/,
+    );
     t.is(await machine.ip('route show dev lo'), '');
     t.notRegex(await machine.ip('address show dev lo'), /10\.96\./);
   },

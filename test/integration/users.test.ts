@@ -36,14 +36,14 @@ check('somebody is added, gets a role, and is refused from the request after the
   const connection = rawApi(file);
   t.is((await connection('GET', `/api/v1/namespaces/${namespace}/pods`)).status, 200);
   const removed = await user('remove', 'jane');
-  t.regex(removed.stdout, new RegExp(`rolebinding jane in the namespace ${namespace} is deleted`), removed.stderr);
+  t.regex(removed.stdout, new RegExp(`rolebinding jane in namespace ${namespace} deleted`), removed.stderr);
   t.is((await connection('GET', `/api/v1/namespaces/${namespace}/pods`)).status, 401);
   t.deepEqual(
     (await k.get('rolebinding both')).subjects.map(({ name }: { name: string }) => name),
     ['john'],
   );
   t.regex(await k.fails('get rolebinding jane'), /NotFound/);
-  t.regex(await complaint(user('remove', 'jane')), /jane has been removed already/);
+  t.regex(await complaint(user('remove', 'jane')), /jane was already removed/);
 
   await user('add', 'jane', '--group', 'dev', '--out', `${file}.3`);
   t.is(await k.ok(['get', 'pods', '--kubeconfig', `${file}.3`]), '');
@@ -55,6 +55,6 @@ check('a bad wish is refused with what to do', async (t, { troupe }) => {
     complaint(runTroupe(['user', 'add', ...words, '--kubeconfig', troupe.kubeconfig]));
   t.regex(await add('joe', '--group', 'system:masters'), /clusterrolebinding NAME --clusterrole=cluster-admin/);
   t.regex(await add('kubernetes-admin'), /built-in administrator/);
-  t.regex(await add('../joe'), /begins with a letter or digit/);
+  t.regex(await add('../joe'), /start with a letter or digit/);
   t.regex(await add('joe', '--days', '0'), /from 1 to 365/);
 });

@@ -13,7 +13,7 @@ test('flags that npm kept are named with the line that works', (t) => {
   const said = flagsTakenByNpm(up, { ...start, npm_config_data: 'true', npm_config_node_shapes: 'true' });
   t.is(
     said,
-    "npm took --data --node-shapes for itself: put -- before Troupe's own flags, as in npm start -- --data <dir> --node-shapes <file>",
+    "npm consumed --data --node-shapes: put -- before Troupe's flags, as in npm start -- --data <dir> --node-shapes <file>",
   );
 });
 

@@ -34,7 +34,7 @@ test('a new node waits for a host and says so once, and its next start needs non
   const host = node.host(async () => '172.28.0.0/16');
   await node.clock.advance(2_000);
   t.is(await starting, '172.28.0.0/16');
-  t.deepEqual(node.said, ["Waiting: the node can't register: no host answers"]);
+  t.deepEqual(node.said, ['Waiting: failed to register the node: no host is responding']);
   host.end();
   t.is(await node.start(), '172.28.0.0/16');
 });

@@ -21,7 +21,7 @@ test('a new cluster serves Ingresses, and one of an earlier version names them u
   await keepEdgeSwitch(old.store, undefined);
   await old.tell();
   t.deepEqual(old.said, [
-    'Ingresses lead nowhere, as an earlier version only stored them: shop/web. --edge on changes that.',
+    'These Ingresses are not served, because an older version created this cluster: shop/web. Start with --edge on to serve them.',
   ]);
   await keepEdgeSwitch(old.store, 'on');
   await old.tell();

@@ -12,7 +12,9 @@ function aStore(kept: Readonly<Record<string, string>>) {
 
 test('a cluster that an earlier version founded has the usual range, and no flag changes it', async (t) => {
   const start = aStore({ 'certificates/ca': 'old' });
-  await t.throwsAsync(start('172.28.0.0/16'), { message: /of 10\.96\.0\.0\/12, which can't change/ });
+  await t.throwsAsync(start('172.28.0.0/16'), {
+    message: /cannot be changed: this cluster already uses 10\.96\.0\.0\/12/,
+  });
   t.deepEqual([await start(), await start('10.96.0.0/12')], ['10.96.0.0/12', '10.96.0.0/12']);
 });
 

@@ -31,7 +31,7 @@ test('DOCKER_HOST names a socket or a port, and TLS is what DOCKER_TLS_VERIFY as
   });
   t.deepEqual(choice(verified), { host: 'localhost', port: 2376, certificates: '/not/there' });
   for (const host of ['ssh://me@there', 'npipe:////./pipe/docker_engine', 'tcp://'])
-    t.throws(() => choice({ host }), { message: /^Docker can't be reached at .*: it is unix:\/\/\/PATH or tcp:/ });
+    t.throws(() => choice({ host }), { message: /^unsupported Docker host .*: use unix:\/\/\/PATH or tcp:/ });
 });
 
 test('without DOCKER_HOST it is the engine that a cluster had, else that of the context in use, else the first socket that is there', (t) => {

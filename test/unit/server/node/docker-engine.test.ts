@@ -25,12 +25,15 @@ test('an engine with TLS is asked with the certificates of its folder, and trust
   const address = await listening(t, createServer(options, ping));
   const certificates = mkdtempSync(path.join(tmpdir(), 'troupe-certificates-'));
   t.teardown(() => rmSync(certificates, { recursive: true }));
-  t.regex((await whySilent({ ...address, certificates })) ?? '', /^no Docker Engine answers at tcp:.* \(.*certificate/);
+  t.regex(
+    (await whySilent({ ...address, certificates })) ?? '',
+    /^no Docker Engine is reachable at tcp:.* \(.*certificate/,
+  );
   writeFileSync(path.join(certificates, 'ca.pem'), admin.ca);
   writeFileSync(path.join(certificates, 'cert.pem'), admin.cert);
   writeFileSync(path.join(certificates, 'key.pem'), admin.key);
   t.is(await whySilent({ ...address, certificates }), undefined);
-  t.regex((await whySilent(address)) ?? '', /^no Docker Engine answers/);
+  t.regex((await whySilent(address)) ?? '', /^no Docker Engine is reachable/);
 });
 
 test('a server that is no engine, and a port where nobody listens, are told apart', async (t) => {
@@ -38,11 +41,11 @@ test('a server that is no engine, and a port where nobody listens, are told apar
     t,
     createPlainServer((_, response) => response.writeHead(404).end()),
   );
-  t.regex((await whySilent(other)) ?? '', /answers as no Docker Engine does$/);
+  t.regex((await whySilent(other)) ?? '', /is not a Docker Engine$/);
   const gone = createPlainServer();
   const address = await listening(t, gone);
   gone.close();
-  t.is(await whySilent(address), `no Docker Engine answers at tcp://127.0.0.1:${address.port}`);
+  t.is(await whySilent(address), `no Docker Engine is reachable at tcp://127.0.0.1:${address.port}`);
 });
 
 test('an engine that was named and is silent is neither installed nor started', async (t) => {
@@ -50,11 +53,11 @@ test('an engine that was named and is silent is neither installed nor started', 
   t.teardown(() => rmSync(dataFolder, { recursive: true }));
   const docker = { socketPath: path.join(dataFolder, 'none.sock') };
   const engine = await ensureEngine(docker, { assumeYes: false, dataFolder, progress: new Progress() });
-  t.deepEqual(engine, { kind: 'absent', why: `no Docker Engine answers at unix://${docker.socketPath}` });
+  t.deepEqual(engine, { kind: 'absent', why: `no Docker Engine is reachable at unix://${docker.socketPath}` });
 });
 
 test('where nobody sits at a terminal, nothing is installed without --yes', async (t) => {
   const onDebian = { progress: new Progress(), has: (program: string) => program === 'apt-get' };
   const why = await whyNotInstalled({ ...onDebian, assumeYes: false });
-  t.is(why, "dockerd is not installed (--yes installs Debian's docker.io)");
+  t.is(why, "dockerd is not installed (pass --yes to install Debian's docker.io)");
 });

@@ -41,7 +41,7 @@ test('a machine whose node is refused says so once, and holds up nothing else', 
   );
   for (let seconds = 0; seconds < 60; seconds++) await clock.advance(1_000);
   const machine = await starting;
-  t.deepEqual(said, ["Waiting: the node can't register: no host answers"]);
+  t.deepEqual(said, ['Waiting: failed to register the node: no host is responding']);
   await machine.stop();
 });
 

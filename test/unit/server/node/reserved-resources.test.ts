@@ -21,6 +21,6 @@ test('pods get what the machine has without what its thresholds keep free and wh
 for (const text of ['memory', 'memory=', 'memory=lots', 'pods=3', 'cpu=-1', ''])
   test(`--system-reserved ${JSON.stringify(text)} is refused`, (t) => {
     t.throws(() => reservedIn(text), {
-      message: /^--system-reserved: .* is no amount of cpu, memory, ephemeral-storage/,
+      message: /^--system-reserved: invalid value .* with one of cpu, memory, ephemeral-storage/,
     });
   });

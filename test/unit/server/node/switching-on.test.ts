@@ -28,14 +28,14 @@ test('node ports, and ports of load balancers and of external addresses are list
     'shop/old': { ...inner, externalIPs: ['192.0.2.7'] },
   };
   t.deepEqual(await saidOf({ services }), [
-    '--network on would open ports of this machine: shop/names (30053/UDP), shop/old (80/TCP at 192.0.2.7), shop/web (30080/TCP, 80/TCP).',
+    '--network on would open these ports on this machine: shop/names (30053/UDP), shop/old (80/TCP at 192.0.2.7), shop/web (30080/TCP, 80/TCP).',
   ]);
 });
 
 test('a node among others lists the policies of its pods, each once', async (t) => {
   const policies = { on: true, 'pod 1': { in: ['in/shop/closed'] }, 'in/shop/closed': [], 'out/shop/closed': [] };
   t.deepEqual(await saidOf({ services: { 'shop/db': inner }, policies }, true), [
-    '--network on would put network policies in force: shop/closed.',
+    '--network on would enforce these NetworkPolicies: shop/closed.',
   ]);
 });
 

@@ -31,7 +31,7 @@ const told: EdgeTold = {
 
 const cases: readonly (readonly [string, string, RegExp?])[] = [
   ['http://web.localhost:8080/x?y', 'A pod answers it.'],
-  ['http://web.localhost/', 'It fails: connection refused.', /it listens at 127.0.0.1:8080/],
+  ['http://web.localhost/', 'It fails: connection refused.', /it listens on 127.0.0.1:8080/],
   ['https://web.localhost:8443/', 'It fails: connection refused.', /--edge-ports/],
   ['http://api.example:8080/v1', 'It fails: 503.', /kubectl get endpointslices -n shop/],
   ['http://api.example:8080/v1/x', 'It fails: 404.', /there are rules for \/v1 \(exactly\)/],
@@ -50,7 +50,7 @@ for (const [url, outcome, remedy] of cases)
 test('one sees each rule once, who has a port, and a URL to open', (t) => {
   const lines = edgeLines(told, Date.parse('2026-01-02T00:00:00Z'));
   t.deepEqual(lines, [
-    'Node:         a, listens at 127.0.0.1:8080',
+    'Node:         a, listening on 127.0.0.1:8080',
     'Last change:  2026-01-01T00:00:00Z',
     'Port in use:  127.0.0.1:8443: nginx (process 812) listens there, and keeps it',
     '',

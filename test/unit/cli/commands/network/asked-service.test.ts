@@ -17,5 +17,5 @@ for (const [text, wanted] of cases)
 
 for (const text of ['', ':80', 'web:', 'www.example.com', '10.96.0.1', 'a/b', 'web shop'])
   test(`${JSON.stringify(text)} is no Service`, (t) => {
-    t.throws(() => askedService(text, 'shop'), { message: /is no Service: write NAME/ });
+    t.throws(() => askedService(text, 'shop'), { message: /is not a valid Service name: use NAME/ });
   });

@@ -79,19 +79,19 @@ interface Case {
 }
 
 const cases: readonly Case[] = [
-  { title: 'a pod that answers', changes: {}, outcome: 'connects', says: /every pod answers/ },
+  { title: 'a pod that answers', changes: {}, outcome: 'connects', says: /every pod responds/ },
   {
     title: 'a Service of another namespace',
     changes: { service: undefined, elsewhere: ['store'] },
     outcome: 'name not found',
-    says: /no Service web in namespace shop, where the pod is/,
-    remedy: /ask for web\.store/,
+    says: /Service web not found in namespace shop \(the pod's namespace\)/,
+    remedy: /use web\.store/,
   },
   {
     title: 'a client that asks the DNS of its node',
     changes: { client: { ...aPod('c', ''), spec: { nodeName: 'a', dnsPolicy: 'ClusterFirst', hostNetwork: true } } },
     outcome: 'name not found',
-    says: /asks its node's DNS/,
+    says: /uses its node's DNS resolver/,
     remedy: /ClusterFirstWithHostNet/,
   },
   {
@@ -99,7 +99,7 @@ const cases: readonly Case[] = [
     changes: { asked: { name: 'web', namespace: 'shop', port: '81' } },
     outcome: 'refused',
     says: /no port 81/,
-    remedy: /it has 80/,
+    remedy: /its ports: 80/,
   },
   {
     title: 'a selector with a misspelt label',
@@ -112,7 +112,7 @@ const cases: readonly Case[] = [
     title: 'pods that are not ready',
     changes: { slices: [], pods: [aPod('web-1', '10.200.0.2', { isReady: false })] },
     outcome: 'refused',
-    says: /none of 1 pods is ready \(web-1: its readiness probe fails/,
+    says: /none of the 1 selected pods is ready \(web-1: readiness probe has not passed/,
     remedy: /kubectl describe pod web-1 -n shop/,
   },
   {
@@ -123,28 +123,28 @@ const cases: readonly Case[] = [
       ...withSpec({ ports: [{ port: 80, protocol: 'TCP', targetPort: 'http' }] }),
     },
     outcome: 'refused',
-    says: /no container has a port that is called http/,
-    remedy: /its ports are called web/,
+    says: /no container has a port named http/,
+    remedy: /ports are named web/,
   },
   {
     title: 'a targetPort where nobody listens',
     changes: { node: told(front, 'refuses') },
     outcome: 'refused',
-    says: /web-1 \(10\.200\.0\.2:8080\): no program listens there/,
+    says: /web-1 \(10\.200\.0\.2:8080\): nothing listens on that port/,
     remedy: /targetPort must be the port/,
   },
   {
     title: 'a Service for pods of the same node',
     changes: { node: told({ ...front, ends: [], whenEmpty: 'drop' }) },
     outcome: 'no answer',
-    says: /for pods of the same node, and node a has none/,
+    says: /only to pods on the client's node, and node a has none/,
     remedy: /internalTrafficPolicy: Cluster/,
   },
   {
     title: 'a node without a service network',
     changes: { node: undefined },
     outcome: 'no answer',
-    says: /node a leads addresses of Services nowhere/,
+    says: /node a does not route Service addresses/,
     remedy: /NetworkUnavailable/,
   },
   {
@@ -152,13 +152,13 @@ const cases: readonly Case[] = [
     changes: { node: { ...told(undefined), problem: 'nft: no' } },
     outcome: 'no answer',
     says: /has no rule for 10\.96\.0\.5:80: nft: no/,
-    remedy: /tried again/,
+    remedy: /retries within 30 seconds/,
   },
   {
     title: 'a policy that drops it before a port where nobody listens',
     changes: { ...withPolicies({ deny: ofWeb }), node: told(front, 'refuses') },
     outcome: 'no answer',
-    says: /^to web-1 \(10\.200\.0\.2:8080\): no rule lets it pass$/,
+    says: /^to web-1 \(10\.200\.0\.2:8080\): not allowed by any rule$/,
     remedy: /an ingress rule from client for port 8080\/TCP/,
   },
   {
@@ -167,20 +167,20 @@ const cases: readonly Case[] = [
       out: { ...silentClient, egress: [{ to: [{ ipBlock: { cidr: '10.96.0.0/12' } }] }, { ports: [{ port: 80 }] }] },
     }),
     outcome: 'no answer',
-    says: /no rule lets it pass/,
-    remedy: /an egress rule to the pods, not to the Service's address, for port 8080\/TCP/,
+    says: /not allowed by any rule/,
+    remedy: /an egress rule to the pods \(not to the Service's address\) for port 8080\/TCP/,
   },
   {
     title: 'a policy at a node that holds nothing back',
     changes: withPolicies({ deny: ofWeb }, ['a']),
     outcome: 'connects',
-    says: /every pod answers/,
+    says: /every pod responds/,
   },
   {
     title: 'a pod with policies that asks itself',
     changes: { ...withPolicies({ deny: ofWeb }), client: aPod('web-1', '10.200.0.2') },
     outcome: 'connects',
-    says: /every pod answers/,
+    says: /every pod responds/,
   },
   {
     title: 'a client that may send nothing, and the API on its own machine',
@@ -189,7 +189,7 @@ const cases: readonly Case[] = [
       node: told({ ...front, ends: [{ address: '10.200.0.1', port: 6_443 }] }),
     },
     outcome: 'connects',
-    says: /every pod answers/,
+    says: /every pod responds/,
   },
   {
     title: 'a pod of another node that lets the client in, but not its node',
@@ -199,26 +199,26 @@ const cases: readonly Case[] = [
       node: told(front, 'is silent'),
     },
     outcome: 'may connect',
-    says: /silent to this node, which their policies may not let in/,
+    says: /do not respond to this node's probe, which their policies may block/,
   },
   {
     title: 'a headless Service whose pods hear nobody',
     changes: { ...withPolicies({ deny: ofWeb }), ...headless },
     outcome: 'no answer',
-    says: /web-1 \(10\.200\.0\.2:8080\): no rule/,
+    says: /web-1 \(10\.200\.0\.2:8080\): not allowed/,
     remedy: /ingress rule/,
   },
   {
     title: 'another name for something outside',
     changes: withSpec({ type: 'ExternalName', externalName: 'db.example.com' }),
     outcome: 'leaves the cluster',
-    says: /another name for db\.example\.com/,
+    says: /an alias for db\.example\.com/,
   },
   {
     title: 'a headless Service',
     changes: headless,
     outcome: 'may connect',
-    says: /the port of the pod/,
+    says: /directly to a pod's port/,
   },
 ];
 
@@ -250,18 +250,18 @@ test('each rule of each policy says why it lets the connection pass or not, and 
     }),
   });
   const first = [
-    '           · shop/deny has no ingress rule, so it lets nothing pass',
-    '           · shop/web ingress[0]: client is not among pods with app=web of namespace shop or 10.0.0.0/8 except 10.200.0.0/24',
+    '           · shop/deny has no ingress rule, so it allows nothing',
+    '           · shop/web ingress[0]: client does not match pods with app=web in namespace shop or 10.0.0.0/8 except 10.200.0.0/24',
   ];
   t.deepEqual(traceLines(trace).slice(3), [
-    '✗ ingress  to web-1 (10.200.0.2:8080), web-2 (10.200.0.3:8080): no rule lets it pass',
+    '✗ ingress  to web-1 (10.200.0.2:8080), web-2 (10.200.0.3:8080): not allowed by any rule',
     ...first,
-    '           · shop/web ingress[1]: it is for http/TCP, not for 8080/TCP',
+    '           · shop/web ingress[1]: applies to http/TCP, not to 8080/TCP',
     '           → one of these policies, or a new one, needs an ingress rule from client for port 8080/TCP',
-    '✓ ingress  to web-3 (10.200.0.4:8080): a rule lets it pass',
+    '✓ ingress  to web-3 (10.200.0.4:8080): allowed by a rule',
     ...first,
-    '           · shop/web ingress[1]: lets it pass (pods of namespaces with team=a; http/TCP)',
-    '✓ answer   every pod answers its own node',
-    'It may connect.',
+    '           · shop/web ingress[1]: allows it (pods in namespaces with team=a; http/TCP)',
+    "✓ answer   every pod responds to the node's probe",
+    'The connection may succeed.',
   ]);
 });

@@ -84,28 +84,28 @@ test('the example is a file of shapes', (t) => {
 });
 
 const refusals: readonly [string, RegExp][] = [
-  ['shapes: []', /shapes is empty/],
-  ['shapes: [', /no YAML/],
-  ['- 1', /the file must have fields: seed, shapes/],
-  ['shapes: [{ cpu: 1 }]', /shapes\[0\]\.name is missing/],
+  ['shapes: []', /shapes must have at least one item/],
+  ['shapes: [', /invalid YAML/],
+  ['- 1', /the file must be a mapping with the fields seed, shapes/],
+  ['shapes: [{ cpu: 1 }]', /shapes\[0\]\.name must be a non-empty string/],
   ['shapes: [{ name: a b }]', /shapes\[0\]\.name: a valid label/],
-  ['shapes: [{ name: a, ram: 1 }]', /shapes\[0\] has no field ram/],
+  ['shapes: [{ name: a, ram: 1 }]', /shapes\[0\] has an unknown field ram/],
   ['shapes: [{ name: a, cpu: much }]', /shapes\[0\]\.cpu: quantities must match/],
-  ['shapes: [{ name: a, cpu: -1 }]', /shapes\[0\]\.cpu is negative/],
-  ['shapes: [{ name: a, cpu: 1, resources: { cpu: 2 } }]', /resources\[cpu\] is given twice/],
-  ['shapes: [{ name: a, count: 1, weight: 1 }]', /a count or a weight, not both/],
-  ['shapes: [{ name: a, count: 1.5 }]', /shapes\[0\]\.count is a whole number/],
-  ['shapes: [{ name: a, weight: "8" }]', /shapes\[0\]\.weight is a number, which is written without quotes: 8/],
-  ['shapes: [{ name: a, failureRate: 2 }]', /failureRate is a number from 0 to 1/],
+  ['shapes: [{ name: a, cpu: -1 }]', /shapes\[0\]\.cpu must not be negative/],
+  ['shapes: [{ name: a, cpu: 1, resources: { cpu: 2 } }]', /resources\[cpu\] is specified twice/],
+  ['shapes: [{ name: a, count: 1, weight: 1 }]', /must not have both count and weight/],
+  ['shapes: [{ name: a, count: 1.5 }]', /shapes\[0\]\.count must be an integer/],
+  ['shapes: [{ name: a, weight: "8" }]', /shapes\[0\]\.weight must be a number without quotes: 8/],
+  ['shapes: [{ name: a, failureRate: 2 }]', /failureRate must be a number from 0 to 1/],
   ['shapes: [{ name: a, startDelay: soon }]', /shapes\[0\]\.startDelay: "soon" is no duration/],
-  ['shapes: [{ name: a, startDelay: 2s-1s }]', /ends before it begins/],
+  ['shapes: [{ name: a, startDelay: 2s-1s }]', /must list the shorter duration first/],
   ['shapes: [{ name: a, startDelay: 90m }]', /at most 60 minutes/],
   [
     'shapes: [{ name: a, taints: [{ key: a, effect: Never }] }]',
     /shapes\[0\]\.taints\[0\]\.effect: Unsupported value: "Never"/,
   ],
   ['shapes: [{ name: a, labels: { "a/b/c": d } }]', /shapes\[0\]\.labels: a\/b\/c/],
-  ['shapes: [{ name: a }, { name: a }]', /two of the name a/],
+  ['shapes: [{ name: a }, { name: a }]', /duplicate name: a/],
 ];
 
 for (const [text, message] of refusals)
@@ -116,11 +116,11 @@ for (const [text, message] of refusals)
 
 test('numbers that do not fit together are refused', (t) => {
   const make = (text: string, nodes?: number) => () => shapedNodes(nodeShapesOf(text), nodes);
-  t.throws(make('shapes: [{ name: a }]'), { message: /--nodes is missing/ });
-  t.throws(make('shapes: [{ name: a, count: 3 }]', 2), { message: '--nodes is 2, but the shapes count 3' });
-  t.throws(make('shapes: [{ name: a, count: 3 }]', 4), { message: '--nodes is 4, but the shapes count 3' });
+  t.throws(make('shapes: [{ name: a }]'), { message: /--nodes is required/ });
+  t.throws(make('shapes: [{ name: a, count: 3 }]', 2), { message: "--nodes is 2, but the shapes' counts add up to 3" });
+  t.throws(make('shapes: [{ name: a, count: 3 }]', 4), { message: "--nodes is 4, but the shapes' counts add up to 3" });
   t.throws(make('shapes: [{ name: a, count: 9000 }, { name: b, count: 9000 }]'), {
-    message: /18000 nodes: it is 1 to 10000/,
+    message: /18000 nodes, but the total must be from 1 to 10000/,
   });
   t.throws(() => shapedNodesOf('/nowhere.yaml', 1), { message: /^\/nowhere\.yaml: ENOENT/ });
 });
