@@ -7,7 +7,7 @@ import { resourceQuota } from '../schemas/kinds/core/resource-quota.js';
 import { chargesOf, whyRefused } from '../schemas/kinds/quota/charges.js';
 import type { ResourceQuota } from '../schemas/kinds/quota/quota-usage.js';
 import { quota as limits } from '../schemas/limits.js';
-import type { Charge, SettledCharge } from '../schemas/messages/account.js';
+import type { Charge, SettledCharge } from '../schemas/messages/quota-accounting.js';
 import type { ObjectKey } from '../schemas/meta/object.js';
 import type { ObjectAsks } from '../runtime/writes/object-asks.js';
 

@@ -10,7 +10,7 @@ import type { Turn } from '../runtime/process/turn.js';
 import type { UsageReader } from '../runtime/usage/usage-reader.js';
 import type { ResourceCache, ResourceCaches } from '../runtime/views/resource-cache.js';
 import type { AnonymousRules } from '../schemas/access/read-authentication.js';
-import type { About } from '../schemas/errors.js';
+import type { ErrorSubject } from '../schemas/errors.js';
 import type { KindDefinition } from '../schemas/kinds/kind.js';
 import { keyOf, type ObjectKey } from '../schemas/meta/object.js';
 import type { AccessLease } from './access/access-lease.js';
@@ -98,6 +98,6 @@ export function keyOfCall({ path }: ResourceCall): ObjectKey {
   return keyOf(path.namespace, path.name ?? '');
 }
 
-export function aboutCall({ definition, path }: ResourceCall): About {
+export function aboutCall({ definition, path }: ResourceCall): ErrorSubject {
   return { group: definition.group, resource: definition.plural, name: path.name ?? '' };
 }

@@ -2,7 +2,7 @@
  * Formats objects as meta.k8s.io Table, for `kubectl get`, and as PartialObjectMetadata, for metadata-only informers.
  */
 import type { KindDefinition } from '../schemas/kinds/kind.js';
-import { managedFieldsIn } from '../schemas/meta/canonical.js';
+import { readManagedFields } from '../schemas/meta/canonical.js';
 import type { CacheEntry } from '../runtime/views/resource-cache.js';
 import { bufferOf } from '../schemas/meta/buffer-of.js';
 
@@ -37,7 +37,7 @@ const partialOf = (metadata: string, metaVersion: string): string =>
 
 /** Like `partialObject`, for a cache entry. Adds managedFields, which the parsed object lacks. */
 export function partialEntry({ bytes, object }: Pick<CacheEntry, 'bytes' | 'object'>, metaVersion: string): string {
-  const managedFields = managedFieldsIn(bytes);
+  const managedFields = readManagedFields(bytes);
   const metadata = JSON.stringify(object.metadata);
   return partialOf(
     managedFields === '' ? metadata : `${metadata.slice(0, -1)},"managedFields":${managedFields}}`,

@@ -28,7 +28,7 @@ export interface Status {
 }
 
 /** Identifies the object that an error is about, e.g. `{ group: 'apps', resource: 'deployments', name: 'web' }`. */
-export interface About {
+export interface ErrorSubject {
   group: string;
   resource: string;
   name: string;
@@ -65,8 +65,8 @@ export class StatusError extends Error {
   }
 }
 
-const qualified = ({ resource, group }: About) => (group ? `${resource}.${group}` : resource);
-const aboutDetails = ({ name, group, resource }: About): StatusDetails => ({
+const qualified = ({ resource, group }: ErrorSubject) => (group ? `${resource}.${group}` : resource);
+const subjectDetails = ({ name, group, resource }: ErrorSubject): StatusDetails => ({
   ...(name ? { name } : {}),
   ...(group ? { group } : {}),
   ...(resource ? { kind: resource } : {}),
@@ -85,29 +85,29 @@ export class UnauthorizedError extends StatusError {
 }
 
 export class ForbiddenError extends StatusError {
-  constructor(about: About, why: string, causes?: StatusCause[]) {
+  constructor(about: ErrorSubject, why: string, causes?: StatusCause[]) {
     // Non-resource URLs have no resource, and list and create requests have no name.
     const name = about.name ? ` ${JSON.stringify(about.name)}` : '';
     super(403, 'Forbidden', `${about.resource ? `${qualified(about)}${name} is ` : ''}forbidden: ${why}`, {
-      ...aboutDetails(about),
+      ...subjectDetails(about),
       ...(causes ? { causes } : {}),
     });
   }
 }
 
 export class NotFoundError extends StatusError {
-  constructor(about: About) {
-    super(404, 'NotFound', `${qualified(about)} ${JSON.stringify(about.name)} not found`, aboutDetails(about));
+  constructor(about: ErrorSubject) {
+    super(404, 'NotFound', `${qualified(about)} ${JSON.stringify(about.name)} not found`, subjectDetails(about));
   }
 }
 
 export class AlreadyExistsError extends StatusError {
-  constructor(about: About) {
+  constructor(about: ErrorSubject) {
     super(
       409,
       'AlreadyExists',
       `${qualified(about)} ${JSON.stringify(about.name)} already exists`,
-      aboutDetails(about),
+      subjectDetails(about),
     );
   }
 }
@@ -122,14 +122,14 @@ export class GeneratedNameError extends StatusError {
 
 export class ConflictError extends StatusError {
   constructor(
-    about: About,
+    about: ErrorSubject,
     why = 'the object has been modified; please apply your changes to the latest version and try again',
   ) {
     super(
       409,
       'Conflict',
       `Operation cannot be fulfilled on ${qualified(about)} ${JSON.stringify(about.name)}: ${why}`,
-      aboutDetails(about),
+      subjectDetails(about),
     );
   }
 }

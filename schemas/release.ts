@@ -20,7 +20,7 @@ export interface Release {
 
 export const release: Release = { version: '0.2.0', format: 2, formatOldest: 1 };
 
-export const UNSAID_FORMAT = 1;
+export const DEFAULT_FORMAT = 1;
 
 /** There can be many worker nodes, so they may skip a few upgrades. */
 const AGENT_BEHIND_MAX = 3;
@@ -31,7 +31,7 @@ const AGENT_AHEAD_MAX = 1;
  * Explains why a release's hosts and gateways can't join a cluster of the given format, or returns undefined if they
  * can. The text continues a sentence whose subject is the cluster.
  */
-export function whyOtherFormat(format: number, own: Release = release): string | undefined {
+export function findFormatMismatch(format: number, own: Release = release): string | undefined {
   if (format > own.format)
     return `has storage format ${format}, but this version of Troupe supports formats up to ${own.format}: run the newer version that wrote it`;
   if (format < own.formatOldest)
@@ -42,7 +42,7 @@ export function whyOtherFormat(format: number, own: Release = release): string |
 /**
  * Explains why a host rejects an agent whose newest format is `format`, or returns undefined if they are compatible.
  */
-export function whyNoAgent(format = UNSAID_FORMAT, host: Release = release): string | undefined {
+export function findAgentVersionSkew(format = DEFAULT_FORMAT, host: Release = release): string | undefined {
   const both = `its node agent supports format ${format}, but the hosts (Troupe ${host.version}) support format ${host.format}`;
   if (format > host.format + AGENT_AHEAD_MAX) return `${both}: upgrade the control-plane nodes first`;
   if (format < host.format - AGENT_BEHIND_MAX) return `${both}: upgrade this machine`;

@@ -6,9 +6,9 @@ import type { Views, ViewSpec } from '../../runtime/views/view.js';
 import { mentionedSecrets } from '../../networking/ingress/mentioned-secrets.js';
 import { isHash } from '../../networking/proxy/read-users.js';
 import { gatewayAuthorities, gatewaySecrets, policyAuthorities } from '../../networking/gateway-api/gateway-secrets.js';
-import { ingressFeed } from '../../schemas/messages/edge-feeds.js';
+import { ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { backendPolicyFeed, gatewayFeed, listenerSetFeed } from '../../schemas/messages/gateway-feeds.js';
-import { edgeNodeFeed, isEdgeNode } from '../../schemas/messages/edge-node-feed.js';
+import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages/ingress-proxy-node-feed.js';
 import type { ConfigMap, ObjectKey, Secret } from '../../schemas/meta/object.js';
 import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
 
@@ -41,14 +41,14 @@ export class EdgeSecrets {
 
   /** Whether the node may read the Secret. If some nodes are labelled as proxy nodes, all others may read none. */
   async isNamedFor(node: string, key: ObjectKey): Promise<boolean> {
-    const labelled = await this.views.of<true>(edgeNodeFeed);
-    return isEdgeNode(new Map(labelled.all()), node) && this.#isNamed(key);
+    const labelled = await this.views.of<true>(ingressProxyNodeFeed);
+    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isNamed(key);
   }
 
   /** Like `isNamedFor`, for a ConfigMap with CA certificates. */
   async isTrustedFor(node: string, key: ObjectKey): Promise<boolean> {
-    const labelled = await this.views.of<true>(edgeNodeFeed);
-    return isEdgeNode(new Map(labelled.all()), node) && this.#isIn(authoritiesOfGateways, key);
+    const labelled = await this.views.of<true>(ingressProxyNodeFeed);
+    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isIn(authoritiesOfGateways, key);
   }
 
   async #isIn(specs: readonly ViewSpec<readonly ObjectKey[]>[], key: ObjectKey): Promise<boolean> {

@@ -8,14 +8,14 @@ import { apiCallsSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Actor, ActorContext } from '../../runtime/actor/actor.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
 import { BadRequestError, ForbiddenError } from '../../schemas/errors.js';
-import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
-import { checkedUp, upMethod } from '../../schemas/messages/node-link-check.js';
+import { validateUpMessage, parseUpMethod } from '../../schemas/messages/node-link-check.js';
 import type { ApiCall, DesiredPods, NodeLinkProtocol, ReportOutcome } from '../../schemas/messages/node-link.js';
-import { ownAgent } from '../../schemas/messages/own-agent.js';
+import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
 import type { ConfigMap, PersistentVolume, Secret } from '../../schemas/meta/object.js';
-import { whyNoAgent } from '../../schemas/release.js';
+import { findAgentVersionSkew } from '../../schemas/release.js';
 import { aboutObject } from './agent-bounds.js';
 import { recordAgentEvent } from './agent-events.js';
 import type { ConfigWatch } from './config-watch.js';
@@ -69,11 +69,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   async start(): Promise<void> {
     await this.#pods.start();
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {
-      const method = upMethod(ask.method);
+      const method = parseUpMethod(ask.method);
       if (!method) throw new BadRequestError(`a node agent may not call ${ask.method}`);
       const handler = this[method] as (message: unknown) => Promise<unknown>;
-      const isKnownGood = ownAgent in ask && frequent.has(method);
-      return handler.call(this, isKnownGood ? ask.message : checkedUp(method, ask.message));
+      const isKnownGood = inProcessAgent in ask && frequent.has(method);
+      return handler.call(this, isKnownGood ? ask.message : validateUpMessage(method, ask.message));
     });
     void this.#greet();
   }
@@ -110,7 +110,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
-    const why = whyNoAgent(format);
+    const why = findAgentVersionSkew(format);
     if (why !== undefined) throw new ForbiddenError(aboutObject('nodes', name), why);
     this.parts.heartbeats.seen(name);
     await this.#node.register(node);
@@ -161,7 +161,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#reads.claimedVolume(message);
   }
 
-  async driverFacts(message: Message<'driverFacts'>): Promise<CsiFacts> {
+  async driverFacts(message: Message<'driverFacts'>): Promise<CsiVolumeInfo> {
     return (await this.#storage()).facts(message);
   }
 

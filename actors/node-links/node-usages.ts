@@ -8,7 +8,7 @@ import { nodeAskSubject } from '../../bus/subjects.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { usage as limits } from '../../schemas/limits.js';
 import type { NodeAskProtocol } from '../../schemas/messages/node-link.js';
-import { checkedSample } from '../../schemas/messages/node-link-check.js';
+import { validateUsageSample } from '../../schemas/messages/node-link-check.js';
 import type { NodeUsage, UsageSample } from '../../schemas/messages/node-usage.js';
 import { usageBetween } from './usage-between.js';
 
@@ -55,7 +55,7 @@ export class NodeUsages {
     const method: keyof NodeAskProtocol = 'usage';
     const ask = { id: '', address: `node/${name}`, method, message: {}, budgetMs: limits.agentBudgetMs };
     try {
-      const sample = checkedSample(await bus.ask(nodeAskSubject(name), { ...ask, from: 'system' }));
+      const sample = validateUsageSample(await bus.ask(nodeAskSubject(name), { ...ask, from: 'system' }));
       return { sample, atMs: clock.monotonic() };
     } catch (error) {
       throw new ServiceUnavailableError(`failed to get resource usage from node ${name}: ${(error as Error).message}`);

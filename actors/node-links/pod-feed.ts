@@ -8,7 +8,7 @@ import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
 import type { DesiredPods, NodeDownProtocol } from '../../schemas/messages/node-link.js';
-import { agentsConcern } from '../../schemas/messages/pod-status-merge.js';
+import { agentFingerprint } from '../../schemas/messages/pod-status-merge.js';
 import { keyOf, type Pod } from '../../schemas/meta/object.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
 import type { ConfigWatch } from './config-watch.js';
@@ -126,7 +126,7 @@ export class PodFeed {
   /** Records the pod. Returns true if it must be sent to the agent. */
   #remember(pod: Pod): boolean {
     const key = keyOf(pod.metadata.namespace, pod.metadata.name);
-    const concern = agentsConcern(pod, this.order.foreignReadiness(pod));
+    const concern = agentFingerprint(pod, this.order.foreignReadiness(pod));
     const known = this.#sent.get(key);
     if (known?.concern === concern) return false;
     const mentions = mentionedConfig(pod);

@@ -9,7 +9,7 @@ import {
 } from '../../schemas/errors.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { NodeUpProtocol, PodReport, ReportOutcome } from '../../schemas/messages/node-link.js';
-import { mergedStatus } from '../../schemas/messages/pod-status-merge.js';
+import { mergePodStatus } from '../../schemas/messages/pod-status-merge.js';
 import { keyOf, type ObjectKey, type Pod } from '../../schemas/meta/object.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
 import type { PodsByNode } from './pods-by-node.js';
@@ -74,7 +74,7 @@ export class PodReports {
           throw new ServiceUnavailableError(`the node link of ${this.self.name} has moved to another host`);
         isUnbound = !pod.spec.nodeName;
         checkBound(pod.spec.nodeName, this.self.name, name);
-        return isNewest() ? mergedStatus(pod, status) : undefined;
+        return isNewest() ? mergePodStatus(pod, status) : undefined;
       });
     if (isNewest()) await this.#takeBack(key, uid);
     await write().catch(async (error: unknown) => {

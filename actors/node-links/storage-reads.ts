@@ -6,7 +6,7 @@ import type { ActorContext } from '../../runtime/actor/actor.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import { ATTACHMENTS, attachmentName, DRIVERS } from '../../schemas/kinds/storage/attachments.js';
-import type { CsiDriverSpec, CsiFacts } from '../../schemas/messages/csi-volumes.js';
+import type { CsiDriverSpec, CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { PodVolume } from '../../schemas/messages/node-link.js';
 import {
   keyOf,
@@ -40,7 +40,7 @@ export class StorageReads {
   ) {}
 
   /** Throws NotFoundError, or ForbiddenError if the volume does not belong to this node. */
-  async facts(message: PodVolume): Promise<CsiFacts> {
+  async facts(message: PodVolume): Promise<CsiVolumeInfo> {
     const { inline, claim, persistent } = await this.#find(message);
     if (inline) {
       const secret = { name: inline.nodePublishSecretRef?.name, namespace: message.namespace };
@@ -92,7 +92,7 @@ export class StorageReads {
     return (await this.#read<KubeObject & { spec: CsiDriverSpec }>(DRIVERS, name))?.spec;
   }
 
-  async #attachment(source: NonNullable<PersistentVolume['spec']['csi']>): Promise<CsiFacts['attachment']> {
+  async #attachment(source: NonNullable<PersistentVolume['spec']['csi']>): Promise<CsiVolumeInfo['attachment']> {
     const { status = {} } = (await this.#read<Attachment>(ATTACHMENTS, attachmentName(source, this.self.name))) ?? {};
     const error = status.attachError?.message;
     return {

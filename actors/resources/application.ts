@@ -3,7 +3,7 @@ import { applyObject } from '../../schemas/apply/apply-object.js';
 import { resetFieldsOf, valuesOf } from '../../schemas/apply/kind-fields.js';
 import { managedOfText, textOfManaged } from '../../schemas/apply/managed-fields.js';
 import { withReplicasHere, withReplicasThere } from '../../schemas/apply/moved-replicas.js';
-import type { About } from '../../schemas/errors.js';
+import type { ErrorSubject } from '../../schemas/errors.js';
 import { scaleAsApplied } from '../../schemas/kinds/custom-scale.js';
 import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import type { Scale } from '../../schemas/kinds/scale.js';
@@ -19,7 +19,7 @@ export function appliedObject(
   previous: KubeObject,
   managers: string,
   definition: KindDefinition,
-  about: About,
+  about: ErrorSubject,
   rules: RuleContext,
 ): Change {
   const applied =

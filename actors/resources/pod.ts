@@ -1,5 +1,5 @@
 /** The operations that only pods support: bind and evict. */
-import { type About, ConflictError } from '../../schemas/errors.js';
+import { type ErrorSubject, ConflictError } from '../../schemas/errors.js';
 import type { Bind, Evict } from '../../schemas/messages/resource.js';
 import { setCondition } from '../../schemas/meta/conditions.js';
 import type { Condition, KubeObject } from '../../schemas/meta/object.js';
@@ -12,7 +12,7 @@ import { formatTime } from '../../schemas/meta/time.js';
 export function boundPod(
   pod: KubeObject,
   { uid, node, labels, annotations }: Bind,
-  about: About,
+  about: ErrorSubject,
   nowMs: number,
 ): KubeObject {
   if (pod.metadata.uid !== uid) {

@@ -1,12 +1,12 @@
 /** Checks a write's UID and resourceVersion preconditions. */
-import { type About, ConflictError } from '../../schemas/errors.js';
+import { type ErrorSubject, ConflictError } from '../../schemas/errors.js';
 import type { Preconditions } from '../../schemas/messages/resource.js';
 import type { SeenObject } from '../../runtime/host/resource-host.js';
 
 export function checkPreconditions(
   { uid, resourceVersion }: Preconditions,
   current: Pick<SeenObject, 'uid' | 'resourceVersion'>,
-  about: About,
+  about: ErrorSubject,
 ): ConflictError | undefined {
   if (uid && uid !== current.uid) {
     return new ConflictError(
@@ -22,7 +22,7 @@ export function checkPreconditions(
 export function checkDeletePreconditions(
   { uid, resourceVersion }: Preconditions,
   current: Pick<SeenObject, 'uid' | 'resourceVersion'>,
-  about: About,
+  about: ErrorSubject,
 ): ConflictError | undefined {
   if (uid && uid !== current.uid) {
     const why = `the UID in the precondition (${uid}) does not match the UID in record (${current.uid}). The object might have been deleted and then recreated`;

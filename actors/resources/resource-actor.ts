@@ -4,14 +4,14 @@
  */
 import {
   AlreadyExistsError,
-  type About,
+  type ErrorSubject,
   ConflictError,
   ForbiddenError,
   InternalError,
   NotFoundError,
   StatusError,
 } from '../../schemas/errors.js';
-import type { Account } from '../../schemas/messages/account.js';
+import type { QuotaAccounting } from '../../schemas/messages/quota-accounting.js';
 import type {
   Bind,
   Create,
@@ -42,7 +42,7 @@ import { boundPod, evictedPod } from './pod.js';
 import { checkDeletePreconditions, checkPreconditions } from './preconditions.js';
 import { replicasWarnings } from './replicas-warning.js';
 import { isReservationGuard, RESERVATION_LOST, withReservations } from './allocation.js';
-import { encodeCanonical, managedFieldsIn, splice, spliceOffsetIn } from '../../schemas/meta/canonical.js';
+import { encodeCanonical, readManagedFields, splice, findSpliceOffset } from '../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
@@ -51,7 +51,7 @@ import { isOver, replacedObject, patchedObject, type Change } from './update.js'
 const closedDefinition = 'closed/definition/';
 const NOTHING = new Uint8Array();
 
-function aboutOf({ definition, key }: ResourceContext): About {
+function aboutOf({ definition, key }: ResourceContext): ErrorSubject {
   return { group: definition.group, resource: definition.plural, name: key.slice(key.indexOf('/') + 1) };
 }
 
@@ -76,7 +76,7 @@ export class ResourceActor implements ResourceBehaviour {
       case 'evict':
         return this.#evict(message as Evict, context);
       case 'account':
-        return this.#account(message as Account, context);
+        return this.#account(message as QuotaAccounting, context);
       case 'read':
         return this.#read(context);
       default:
@@ -110,7 +110,7 @@ export class ResourceActor implements ResourceBehaviour {
    */
   repeated(method: string, { kind, previousRevision, bytes, ...version }: RepeatedCommit): Written {
     const resourceVersion = encodeResourceVersion(version);
-    const stored = new StoredObject(splice(bytes, spliceOffsetIn(bytes), resourceVersion), resourceVersion);
+    const stored = new StoredObject(splice(bytes, findSpliceOffset(bytes), resourceVersion), resourceVersion);
     const isDeletion = method === 'delete' || method === 'evict';
     const result =
       kind === 'delete' ? 'deleted' : isDeletion ? 'terminating' : previousRevision === 0 ? 'created' : 'updated';
@@ -157,7 +157,7 @@ export class ResourceActor implements ResourceBehaviour {
     await this.#require(message.preconditions, context);
     const { definition } = context;
     const { patchType } = message;
-    const managers = managedFieldsIn(existing.bytes);
+    const managers = readManagedFields(existing.bytes);
     const [about, rules] = [aboutOf(context), this.#rules(context)];
     const change =
       patchType === 'apply'
@@ -176,13 +176,13 @@ export class ResourceActor implements ResourceBehaviour {
           await context.check();
           return { result: 'dry-run', stored: storedOf(existing), warnings: [] };
         }
-        return written('deleted', await context.remove(existing.object, managedFieldsIn(existing.bytes)), []);
+        return written('deleted', await context.remove(existing.object, readManagedFields(existing.bytes)), []);
       case 'pending':
         await context.check();
         return { result: 'terminating', stored: storedOf(existing), warnings: [] };
       case 'later':
-        if (message.dryRun) return this.#dryRun(context, deletion.object, managedFieldsIn(existing.bytes), []);
-        return written('terminating', await context.put(deletion.object, managedFieldsIn(existing.bytes)), []);
+        if (message.dryRun) return this.#dryRun(context, deletion.object, readManagedFields(existing.bytes), []);
+        return written('terminating', await context.put(deletion.object, readManagedFields(existing.bytes)), []);
     }
   }
 
@@ -193,7 +193,7 @@ export class ResourceActor implements ResourceBehaviour {
       await context.check();
       return written('unchanged', existing, [], message);
     }
-    return written('updated', await context.put(next, managedFieldsIn(existing.bytes), message.guards), [], message);
+    return written('updated', await context.put(next, readManagedFields(existing.bytes), message.guards), [], message);
   }
 
   async #evict(message: Evict, context: ResourceContext): Promise<Written> {
@@ -210,20 +210,20 @@ export class ResourceActor implements ResourceBehaviour {
       await context.check();
       return { result: 'dry-run', stored: storedOf(existing), warnings: [] };
     }
-    const managers = managedFieldsIn(existing.bytes);
+    const managers = readManagedFields(existing.bytes);
     if (deletion.kind === 'now') return written('deleted', await context.remove(evicted, managers), []);
     const next = deletion.kind === 'later' ? deletion.object : evicted;
     return written('terminating', await context.put(next, managers), []);
   }
 
-  async #account(message: Account, context: ResourceContext): Promise<Written> {
+  async #account(message: QuotaAccounting, context: ResourceContext): Promise<Written> {
     const existing = await this.#existing(context);
     const next = accounted(existing.object, message, this.clock.now());
     if (next === existing.object) {
       await context.check();
       return written('unchanged', existing, []);
     }
-    return written('updated', await context.put(next, managedFieldsIn(existing.bytes)), []);
+    return written('updated', await context.put(next, readManagedFields(existing.bytes)), []);
   }
 
   async #read(context: ResourceContext): Promise<StoredObject | undefined> {
@@ -258,7 +258,7 @@ export class ResourceActor implements ResourceBehaviour {
     const { object } = change;
     if (change.isUnallocated) return unsettled(object, existing.resourceVersion);
     const { definition } = context;
-    const before = managedFieldsIn(existing.bytes);
+    const before = readManagedFields(existing.bytes);
     const warnings = [...change.warnings, ...replicasWarnings(object, existing.object, before, fieldManager)];
     const managers =
       change.managers ??
@@ -335,6 +335,6 @@ function dryRun(object: KubeObject, managers: string, warnings: readonly string[
   const bytes = encodeCanonical(object, managers);
   if (!resourceVersion) return { result: 'dry-run', stored: new StoredObject(bytes, '', object), warnings };
   const shown = { ...object, metadata: { ...object.metadata, resourceVersion } };
-  const spliced = splice(bytes, spliceOffsetIn(bytes), resourceVersion);
+  const spliced = splice(bytes, findSpliceOffset(bytes), resourceVersion);
   return { result: 'dry-run', stored: new StoredObject(spliced, resourceVersion, shown), warnings };
 }

@@ -2,7 +2,7 @@
  * Computes the result of an update or patch: carried-over metadata, defaults, validation and generation. Returns the
  * previous object itself if nothing changes.
  */
-import { type About, BadRequestError, type FieldError, InvalidError } from '../../schemas/errors.js';
+import { type ErrorSubject, BadRequestError, type FieldError, InvalidError } from '../../schemas/errors.js';
 import { applyScaleOfKind, scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { CustomStructure, KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import { dropStoredErrors } from '../../schemas/kinds/ratcheting.js';
@@ -13,7 +13,7 @@ import { invalid } from '../../schemas/meta/field-errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { validateObjectMetaUpdate } from '../../schemas/meta/metadata-validation.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
-import { withSharedParts } from '../../schemas/meta/shared-parts.js';
+import { shareEqualParts } from '../../schemas/meta/structural-sharing.js';
 import { structureOf } from '../../schemas/openapi/structural.js';
 import { applyPatch, mentionsManagers, type PatchType } from '../../schemas/patch/apply-patch.js';
 import { checkPreconditions } from './preconditions.js';
@@ -61,7 +61,7 @@ export function patchedObject(
   previous: KubeObject,
   managers: string,
   definition: KindDefinition,
-  about: About,
+  about: ErrorSubject,
   rules: RuleContext,
 ): Change {
   const isScale = message.target === 'scale';
@@ -90,7 +90,7 @@ export function changeTo(
   message: Patch,
   previous: KubeObject,
   definition: KindDefinition,
-  about: About,
+  about: ErrorSubject,
   rules: RuleContext,
 ): Change {
   const isScale = message.target === 'scale';
@@ -196,10 +196,10 @@ function finished(
  * this (rules, generation, field ownership). `next` and its metadata are our own copies, so they may be modified.
  */
 function shareParts(next: KubeObject, previous: KubeObject): void {
-  for (const name in next) if (name !== 'metadata') next[name] = withSharedParts(next[name], previous[name]);
+  for (const name in next) if (name !== 'metadata') next[name] = shareEqualParts(next[name], previous[name]);
   const metadata = next.metadata as unknown as Record<string, unknown>;
   const before = previous.metadata as unknown as Record<string, unknown>;
-  for (const name in metadata) metadata[name] = withSharedParts(metadata[name], before[name]);
+  for (const name in metadata) metadata[name] = shareEqualParts(metadata[name], before[name]);
 }
 
 function warningsOf(

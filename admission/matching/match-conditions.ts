@@ -1,8 +1,8 @@
 /** Evaluates the `matchConditions` of webhooks and policies. */
 import type { IMatchCondition } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import { BOOL } from '../../schemas/cel/types/type.js';
-import { type Compiled, compiledFor } from '../../schemas/kinds/admission/admission-expression.js';
-import { compiledVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
+import { type Compiled, compileTyped } from '../../schemas/kinds/admission/admission-expression.js';
+import { compileVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
 import { BudgetError, Evaluation, type Facts } from './evaluation.js';
 
 /** The CEL cost budget for all conditions of one webhook or policy. */
@@ -16,13 +16,13 @@ export interface MatchConditions {
 /** `variables` are those of the policy. Webhooks have none. */
 export function compiledConditions(
   conditions: readonly IMatchCondition[] = [],
-  variables = compiledVariables([], false),
+  variables = compileVariables([], false),
 ): MatchConditions {
   return {
     variables,
     conditions: conditions.map(({ expression }) => {
       const text = expression.trim();
-      return { text, compiled: compiledFor(text, variables.known, [BOOL]) };
+      return { text, compiled: compileTyped(text, variables.known, [BOOL]) };
     }),
   };
 }

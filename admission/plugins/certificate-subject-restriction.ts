@@ -4,7 +4,7 @@
 import { ForbiddenError } from '../../schemas/errors.js';
 import { certificateSigningRequest } from '../../schemas/kinds/access/certificate-signing-request.js';
 import { requestedCertificate } from '../../schemas/kinds/access/requested-certificate.js';
-import { CLIENT_SIGNER, whyNoClient } from '../../schemas/kinds/access/signer-checks.js';
+import { CLIENT_SIGNER, findClientCsrError } from '../../schemas/kinds/access/signer-checks.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
 import { refusedName } from '../../runtime/writes/refused-name.js';
 
@@ -24,7 +24,7 @@ export const certificateSubjectRestriction: AdmissionPlugIn = {
 
 function whyNot(request: string): string | undefined {
   try {
-    return whyNoClient(requestedCertificate(request));
+    return findClientCsrError(requestedCertificate(request));
   } catch (error) {
     return `failed to parse CSR: ${(error as Error).message}`;
   }

@@ -1,7 +1,11 @@
 /** LimitRanger: applies the default requests and limits of a namespace's LimitRanges, and enforces their bounds. */
 import { ForbiddenError } from '../../schemas/errors.js';
 import { limitRange } from '../../schemas/kinds/core/limit-range.js';
-import { giveLimits, type LimitRange, whyOutOfRange } from '../../schemas/kinds/core/limits-of-range.js';
+import {
+  applyDefaultLimits,
+  type LimitRange,
+  findLimitRangeViolation,
+} from '../../schemas/kinds/core/limit-range-admission.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
@@ -34,7 +38,7 @@ export function limitRanger(caches: ResourceCaches): AdmissionPlugIn {
     async check({ definition, object, oldObject }) {
       if (!object || oldObject?.metadata.deletionTimestamp) return;
       for (const range of await rangesOf(object)) {
-        const why = whyOutOfRange(definition.type, object, range);
+        const why = findLimitRangeViolation(definition.type, object, range);
         if (why === undefined) continue;
         throw new ForbiddenError({ group: '', resource: definition.plural, name: object.metadata.name }, why);
       }
@@ -47,7 +51,7 @@ function withLimits(object: KubeObject, ranges: readonly LimitRange[], isOurs: b
   if (ranges.length === 0) return object;
   let isChanged = false;
   const next = completePod(isOurs ? object : cloneJson(object), (pod: Pod) => {
-    for (const range of ranges) isChanged = giveLimits(pod, range) || isChanged;
+    for (const range of ranges) isChanged = applyDefaultLimits(pod, range) || isChanged;
   });
   return isChanged ? next : object;
 }

@@ -10,7 +10,7 @@ import { isConcerned, limitedBy, type ResourceQuota, takenFrom } from '../../sch
 import { mayNeedQuota, whyUncovered, type LimitedResource } from '../../schemas/kinds/quota/uncovered-usage.js';
 import type { Amounts } from '../../schemas/kinds/quota/usage.js';
 import { whyUnsaid } from '../../schemas/kinds/quota/unsaid-resources.js';
-import type { Charge } from '../../schemas/messages/account.js';
+import type { Charge } from '../../schemas/messages/quota-accounting.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { type KubeObject, keyOfObject, type ObjectKey, type Pod } from '../../schemas/meta/object.js';

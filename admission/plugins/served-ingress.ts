@@ -4,7 +4,7 @@
  */
 import { servedClasses } from '../../networking/ingress/served-classes.js';
 import { ingressClass } from '../../schemas/kinds/networking/ingress-class.js';
-import { type IngressItem, ingressClassFeed, ingressFeed } from '../../schemas/messages/edge-feeds.js';
+import { type IngressItem, ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';

@@ -1,8 +1,8 @@
 /** Evaluates one MutatingAdmissionPolicy against one object. */
 import type { IMutatingAdmissionPolicySpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { Compiled } from '../../schemas/kinds/admission/admission-expression.js';
-import { compiledMutation, mutationText } from '../../schemas/kinds/admission/mutation-expression.js';
-import { compiledVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
+import { compileMutation, mutationText } from '../../schemas/kinds/admission/mutation-expression.js';
+import { compileVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { areMet, compiledConditions, type MatchConditions } from '../matching/match-conditions.js';
 import { Evaluation, type Facts } from '../matching/evaluation.js';
@@ -40,13 +40,13 @@ function compile({
   matchConditions,
   mutations = [],
 }: IMutatingAdmissionPolicySpec): CompiledPolicy {
-  const variables = compiledVariables(named, paramKind !== undefined);
+  const variables = compileVariables(named, paramKind !== undefined);
   return {
     variables,
     conditions: compiledConditions(matchConditions, variables),
     mutations: mutations.map((mutation) => ({
       text: mutationText(mutation),
-      compiled: compiledMutation(mutation, variables),
+      compiled: compileMutation(mutation, variables),
       isPatch: mutation.patchType === 'JSONPatch',
     })),
   };

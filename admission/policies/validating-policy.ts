@@ -1,9 +1,9 @@
 /** Evaluates one ValidatingAdmissionPolicy against one write. */
 import type { IValidatingAdmissionPolicySpec, IValidation } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import { BOOL, NULL, STRING } from '../../schemas/cel/types/type.js';
-import { type Compiled, compiledFor } from '../../schemas/kinds/admission/admission-expression.js';
+import { type Compiled, compileTyped } from '../../schemas/kinds/admission/admission-expression.js';
 import {
-  compiledVariables,
+  compileVariables,
   type PolicyVariables,
   withoutAuthorizer,
 } from '../../schemas/kinds/admission/policy-variables.js';
@@ -46,21 +46,21 @@ function compiledPolicy(policy: ValidatingPolicy): CompiledPolicy {
 }
 
 function compile(spec: IValidatingAdmissionPolicySpec): CompiledPolicy {
-  const variables = compiledVariables(spec.variables, spec.paramKind !== undefined);
+  const variables = compileVariables(spec.variables, spec.paramKind !== undefined);
   const { known } = variables;
   return {
     variables,
     conditions: compiledConditions(spec.matchConditions, variables),
     validations: (spec.validations ?? []).map((validation) => ({
       ...validation,
-      compiled: compiledFor(validation.expression, known, [BOOL]),
+      compiled: compileTyped(validation.expression, known, [BOOL]),
       ...(validation.messageExpression && {
-        compiledMessage: compiledFor(validation.messageExpression, withoutAuthorizer(known), [STRING]),
+        compiledMessage: compileTyped(validation.messageExpression, withoutAuthorizer(known), [STRING]),
       }),
     })),
     annotations: (spec.auditAnnotations ?? []).map(({ key, valueExpression }) => {
       const text = valueExpression.trim();
-      return { key, text, compiled: compiledFor(text, known, [STRING, NULL]) };
+      return { key, text, compiled: compileTyped(text, known, [STRING, NULL]) };
     }),
   };
 }

@@ -13,7 +13,7 @@ import type { ServiceRules } from '../../node-agent/network/services/service-rul
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
-import { endsFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
 import { memoryOf } from '../harness/process-facts.js';
 import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
@@ -65,7 +65,7 @@ const memoryMb = (): number => {
   return memoryOf(process.pid).pssMb;
 };
 
-const [services, ends, zones] = [new HeardFeed(serviceFeed), new HeardFeed(endsFeed), new HeardFeed(zoneFeed)];
+const [services, ends, zones] = [new HeardFeed(serviceFeed), new HeardFeed(endpointSliceFeed), new HeardFeed(zoneFeed)];
 const namespaces = new HeardFeed(namespaceFeed);
 const records = new FeedRecords({ services, ends, namespaces }, () => Date.now());
 const heard: readonly HeardFeed<unknown>[] = [services, ends, zones];

@@ -1,5 +1,5 @@
 /** As many Services of one namespace as are asked for, as agents hear of them. */
-import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 
 export const SERVICES = 10_000;
 
@@ -10,7 +10,7 @@ export const aService = (i: number): ServiceItem => ({
   clusterIPs: [addressAt('10.96', i)],
   ports: [{ name: '', protocol: 'TCP', port: 80 }],
 });
-export const endsOf = (i: number, count: number): EndsItem => ({
+export const endsOf = (i: number, count: number): EndpointSliceItem => ({
   service: key(i),
   family: 'IPv4',
   ports: [{ name: '', protocol: 'TCP', port: 8_080 }],

@@ -2,7 +2,7 @@
 import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { ownControl } from '../../schemas/fleet/machines.js';
+import { localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
@@ -19,7 +19,7 @@ export interface BackupOptions {
 export async function backup(name: string, options: BackupOptions): Promise<void> {
   const folder = new FleetDirectory(options.fleet);
   const fleet = folder.read();
-  if (!ownControl(fleet))
+  if (!localControlPlaneNode(fleet))
     throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   const file = path.resolve(name);
   if (existsSync(file) && !isBackup(file))

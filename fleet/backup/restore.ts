@@ -9,7 +9,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import { UNSAID_FORMAT, whyOtherFormat } from '../../schemas/release.js';
+import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
 import { ensureFleetCertificates } from '../state/fleet-ca.js';
@@ -37,7 +37,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<vo
   const file = path.resolve(name);
   const backup = await progress.step(`Reading ${file}`, () => verifyBackup(file));
   const { metadata } = backup;
-  const why = whyOtherFormat(metadata.format ?? UNSAID_FORMAT);
+  const why = findFormatMismatch(metadata.format ?? DEFAULT_FORMAT);
   if (why !== undefined) throw new Error(`the cluster in ${file} ${why}`);
   const fleet = createRestoredFleet(metadata, options);
   const folder = new FleetDirectory(options.fleet);

@@ -8,7 +8,7 @@ import type { KeptAuthority } from '../../gateway/access/kept-authority.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
-import { hasKeepers } from '../../schemas/fleet/machines.js';
+import { hasFailoverManagers } from '../../schemas/fleet/machines.js';
 import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../../server/cluster/follow-authority.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { type EncryptionOptions, encryptionOf } from '../../server/control-plane/encryption.js';
@@ -87,7 +87,7 @@ async function withRecords<T>(
   });
   // If a failover lost this write, certificates already signed with the new key would become invalid.
   const durability: Durability =
-    access.fleet && hasKeepers(access.fleet) ? { level: 'replicated', replicas: 1 } : { level: 'memory' };
+    access.fleet && hasFailoverManagers(access.fleet) ? { level: 'replicated', replicas: 1 } : { level: 'memory' };
   const clear = await RedisStore.open({ ...access, ...ports, incarnation: 'rotate-ca~1', durability });
   let store = clear;
   try {

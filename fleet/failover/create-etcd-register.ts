@@ -3,13 +3,13 @@ import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { EtcdRegister } from './etcd-register.js';
 import type { Clock } from '../../runtime/process/clock.js';
-import { type Fleet, ownControl, type secretsBeside } from '../../schemas/fleet/machines.js';
+import { type Fleet, localControlPlaneNode, type fleetSecretFiles } from '../../schemas/fleet/machines.js';
 
 export interface FleetSource {
   /** The current configuration. */
   readonly fleet: Fleet;
   /** Undefined if the secret does not exist. */
-  secret(name: keyof typeof secretsBeside): string | undefined;
+  secret(name: keyof typeof fleetSecretFiles): string | undefined;
 }
 
 /** The local etcd member is tried first. */
@@ -20,7 +20,7 @@ export function createEtcdRegister(source: FleetSource, clock: Clock): EtcdRegis
   return new EtcdRegister({
     get servers() {
       const { controlMachines, ports } = source.fleet;
-      const own = ownControl(source.fleet);
+      const own = localControlPlaneNode(source.fleet);
       const others = controlMachines.filter(({ name }) => name !== own?.name);
       const all = own ? [own, ...others] : others;
       return all.map(({ address }) => `${usesTls ? 'https' : 'http'}://${address}:${ports.keeper}`);

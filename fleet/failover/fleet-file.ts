@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import type { Fleet, secretsBeside } from '../../schemas/fleet/machines.js';
+import type { Fleet, fleetSecretFiles } from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 
 const POLL_INTERVAL_MS = 2_000;
@@ -29,7 +29,7 @@ export class FleetFile {
   }
 
   /** Reads a secret that `init` stored next to the fleet file. Undefined if it does not exist. */
-  secret(name: keyof typeof secretsBeside): string | undefined {
+  secret(name: keyof typeof fleetSecretFiles): string | undefined {
     return existsSync(this.#folder.path(name)) ? this.#folder.secret(name) : undefined;
   }
 

@@ -2,7 +2,7 @@
  * Decides the failover manager's next step from the fleet view, its observations and elapsed times. Pure: the manager
  * observes again after each step.
  */
-import type { ElectionVote, Election, FleetView, OwnerLease, Mark, PrimaryTerm } from './view.js';
+import type { ElectionVote, Election, FleetView, OwnerLease, TermMarker, PrimaryTerm } from './view.js';
 import { choosePrimary } from './choose-primary.js';
 import { failoverTimings, ownerExpiryMs } from './failover-timings.js';
 import type { StoreServerState } from './store-server.js';
@@ -41,7 +41,7 @@ export type RedisAction =
   | { readonly kind: 'detach' }
   | { readonly kind: 'follow'; readonly master: string }
   | { readonly kind: 'promote' }
-  | { readonly kind: 'mark'; readonly mark: Mark }
+  | { readonly kind: 'mark'; readonly mark: TermMarker }
   /** Set whether Redis rejects writes while it has no replica. */
   | { readonly kind: 'guard'; readonly isOn: boolean };
 

@@ -1,5 +1,5 @@
 /** Parses a Redis server's INFO output and its mark into the state that the failover manager observes. */
-import type { Mark } from './view.js';
+import type { TermMarker } from './view.js';
 import { NOWHERE } from './nowhere.js';
 import type { StoreServerState } from './store-server.js';
 
@@ -18,7 +18,7 @@ export function parseRedisState(info: string, markText: string | null, machines:
       return colon > 0 ? [[line.slice(0, colon), line.slice(colon + 1)]] : [];
     }),
   );
-  const mark = markText === null ? undefined : (JSON.parse(markText) as Mark);
+  const mark = markText === null ? undefined : (JSON.parse(markText) as TermMarker);
   const stream = fields.get('master_replid') ?? '';
   // A replica of a newly promoted primary has the old replication ID as its secondary ID.
   const isInStream = mark !== undefined && [stream, fields.get('master_replid2')].includes(mark.stream);

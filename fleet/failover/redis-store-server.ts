@@ -1,6 +1,6 @@
 /** Controls the local Redis over a single connection, so that commands run in order even when they run late. */
 import { Redis } from 'ioredis';
-import type { Mark } from './view.js';
+import type { TermMarker } from './view.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { NOWHERE } from './nowhere.js';
 import { MARK_KEY, parseRedisState } from './redis-state.js';
@@ -98,7 +98,7 @@ export class RedisStoreServer implements StoreServer {
     return this.#do('REPLICAOF', 'NO', 'ONE');
   }
 
-  mark(mark: Mark): Promise<void> {
+  mark(mark: TermMarker): Promise<void> {
     return this.#do('SET', MARK_KEY, JSON.stringify(mark));
   }
 

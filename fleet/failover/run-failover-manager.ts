@@ -8,7 +8,7 @@ import { FailoverManager } from './failover-manager.js';
 import { failoverTimings } from './failover-timings.js';
 import { RedisStoreServer } from './redis-store-server.js';
 import { livesUntilSignal } from '../../server/cluster/process-life.js';
-import { type ControlMachine, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
+import { type ControlPlaneNode, localControlPlaneNode, type VirtualIp } from '../../schemas/fleet/machines.js';
 import type { Life } from '../../server/process/process-ports.js';
 import { ApiProbe } from './api-probe.js';
 import { FleetFile } from './fleet-file.js';
@@ -28,7 +28,7 @@ export function runFailoverManager({ fleet, data }: FailoverManagerOptions): Pro
 
 async function manageFailover(file: FleetFile, { clock, logger, progress, ends }: Life): Promise<void> {
   const { machine, ports, storeAddress, apiAddress } = file.fleet;
-  const own = ownControl(file.fleet);
+  const own = localControlPlaneNode(file.fleet);
   if (!own) throw new Error(`${machine} is a worker node: the failover manager runs only on control-plane nodes`);
   if (!storeAddress)
     throw new Error('the fleet file has no storeAddress, the virtual IP that the failover manager requires');
@@ -47,7 +47,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, ends }
   const running = new FailoverManager({
     me: machine,
     machines: () => file.fleet.controlMachines.map(({ name }) => name),
-    isLeaving: () => ownControl(file.fleet)?.isLeaving === true,
+    isLeaving: () => localControlPlaneNode(file.fleet)?.isLeaving === true,
     register: createEtcdRegister(file, clock),
     server,
     addresses: byName(addresses, { store: storeAddress, api: apiAddress }),
@@ -66,7 +66,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, ends }
   await Promise.race([finished, addresses.ended.then((why) => Promise.reject(new Error(why)))]);
 }
 
-function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, SharedAddress | undefined>>): VirtualIps {
+function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, VirtualIp | undefined>>): VirtualIps {
   return {
     renew: async (name, untilMs) =>
       all[name] !== undefined && leased.hold(all[name], untilMs + failoverTimings.addressLifeMs),
@@ -75,7 +75,7 @@ function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, Share
 }
 
 /** Redis is reached at the machine's own address, which its certificate names. */
-function redisOf(file: FleetFile, { address }: ControlMachine) {
+function redisOf(file: FleetFile, { address }: ControlPlaneNode) {
   const password = file.secret('redisAdmin');
   const username = password === undefined ? undefined : 'troupe.admin';
   return { host: address, port: file.fleet.ports.redis, username, password, ca: file.secret('ca') };

@@ -1,5 +1,5 @@
 /** The Redis and etcd configuration that the failover manager depends on. */
-import { type Fleet, type FleetPorts, ownControl } from '../../schemas/fleet/machines.js';
+import { type Fleet, type FleetPorts, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { NOWHERE } from './nowhere.js';
 
 /** The Redis settings that failover requires, apart from port, directory and users. */
@@ -51,7 +51,7 @@ export const etcdPeerUrl = (address: string, { keeper }: FleetPorts, usesTls = t
 /** This machine's etcd configuration file. The member list applies only at the first start. */
 export function etcdConfig(fleet: Fleet, { data, tls }: EtcdFiles): string {
   const { controlMachines, clusterId, ports } = fleet;
-  const { name, address } = ownControl(fleet)!;
+  const { name, address } = localControlPlaneNode(fleet)!;
   const peer = (one: string) => etcdPeerUrl(one, ports, tls !== undefined);
   const clients = `${tls ? 'https' : 'http'}://${address}:${ports.keeper}`;
   const security = tls && {

@@ -1,5 +1,5 @@
 /** The port through which the failover manager observes and controls the local Redis. */
-import type { Mark } from './view.js';
+import type { TermMarker } from './view.js';
 
 export interface StoreServerState {
   readonly role: 'master' | 'follower';
@@ -14,7 +14,7 @@ export interface StoreServerState {
   /** Its append-only file contains all of its data. This takes a while after a full resync. */
   readonly isOnDisk: boolean;
   /** The mark stored in its data. */
-  readonly mark?: Mark | undefined;
+  readonly mark?: TermMarker | undefined;
   /** Its replication offset in the stream that its mark names. Absent if it has restarted since. */
   readonly offset?: number | undefined;
 }
@@ -25,7 +25,7 @@ export interface StoreServer {
   detach(): Promise<void>;
   follow(master: string): Promise<void>;
   promote(): Promise<void>;
-  mark(mark: Mark): Promise<void>;
+  mark(mark: TermMarker): Promise<void>;
   guard(isOn: boolean): Promise<void>;
 }
 

@@ -66,7 +66,7 @@ export interface FleetView {
  * A new primary writes this marker before it accepts other writes. Its replicas receive the marker and retain it across
  * restarts.
  */
-export interface Mark {
+export interface TermMarker {
   readonly term: number;
   /** The primary's Redis replication ID, to which offsets refer. */
   readonly stream: string;

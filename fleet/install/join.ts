@@ -1,7 +1,12 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
 import { hostname } from 'node:os';
-import { type JoinToken, joinTokenIn } from '../../schemas/fleet/join-token.js';
-import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
+import { type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
+import {
+  type Fleet,
+  hasFailoverManagers,
+  localControlPlaneNode,
+  type VirtualIp,
+} from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
@@ -26,7 +31,7 @@ const dryRunNotice = 'No changes were made (--dry-run).';
 
 export async function join(text: string, options: MachineSetupOptions & SettingOptions): Promise<void> {
   const progress = new Progress();
-  const token = joinTokenIn(text);
+  const token = parseJoinToken(text);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
   const folder = new FleetDirectory(options.fleet);
   const given = embedFiles(options.settings ?? {});
@@ -76,7 +81,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
   });
   const device = interfaceOf(own);
-  const here = (shared: SharedAddress | undefined) => shared && { ...shared, interface: device };
+  const here = (shared: VirtualIp | undefined) => shared && { ...shared, interface: device };
   const fleet: Fleet = {
     ...answer.fleet,
     machine,
@@ -102,13 +107,13 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
 async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinToken): Promise<readonly string[]> {
   if ([cluster.storeAddress?.address, cluster.apiAddress?.address].includes(own))
     return [`this machine's address ${own} is a virtual IP of the cluster: give the machine another address`];
-  const problems = isControl ? await sharedAddressProblems(cluster, own, hasKeepers(cluster)) : [];
+  const problems = isControl ? await sharedAddressProblems(cluster, own, hasFailoverManagers(cluster)) : [];
   return problems.map((problem) => `the cluster's ${problem}`);
 }
 
 /** Whether this is a worker of the token's cluster, which may have been restored at other addresses. */
 function isWorkerOf({ authority }: JoinToken, folder: FleetDirectory): boolean {
-  return folder.exists && !ownControl(folder.read()) && hashCaKey(folder.secret('ca')) === authority;
+  return folder.exists && !localControlPlaneNode(folder.read()) && hashCaKey(folder.secret('ca')) === authority;
 }
 
 /**

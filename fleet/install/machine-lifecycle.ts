@@ -7,7 +7,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
-import { ownControl, servesApi } from '../../schemas/fleet/machines.js';
+import { localControlPlaneNode, servesApi } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { installDebianPackages, runVisibly } from '../../server/process/debian-install.js';
 import type { Progress } from '../../server/process/progress.js';
@@ -86,7 +86,7 @@ export async function restartMachine(
   await stopMachineProcesses(data);
   forgetTold(data);
   meanwhile();
-  await startMachine({ fleet: folder.file, data, runtime, progress }, ownControl(fleet) !== undefined);
+  await startMachine({ fleet: folder.file, data, runtime, progress }, localControlPlaneNode(fleet) !== undefined);
 }
 
 /** Resolves when all of the machine's processes have exited. */

@@ -9,7 +9,7 @@ import { takeDown } from '../../server/lifecycle/down.js';
 import { removeSaying } from '../../server/lifecycle/kubeconfig-removal.js';
 import { Progress } from '../../server/process/progress.js';
 import { agreed, isAnybodyThere } from '../../server/process/question.js';
-import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { userExists } from '../supervisor/launcher.js';
@@ -44,7 +44,8 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
     );
   const fleet = readableFleet(folder);
   // Without failover managers, the first control-plane node runs the only Redis primary.
-  const hasStore = fleet !== undefined && !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine;
+  const hasStore =
+    fleet !== undefined && !hasFailoverManagers(fleet) && fleet.controlMachines[0]?.name === fleet.machine;
   const loses = hasStore ? `all objects of cluster ${fleet.cluster}` : "this machine's pods and volumes";
   if (!yes) {
     const question = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}. Continue?`;
@@ -58,7 +59,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
     throw new Error(
       `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
     );
-  progress.say(formatSummary(made, fleet && !ownControl(fleet) ? fleet.machine : undefined));
+  progress.say(formatSummary(made, fleet && !localControlPlaneNode(fleet) ? fleet.machine : undefined));
 }
 
 function readableFleet(folder: FleetDirectory): Fleet | undefined {

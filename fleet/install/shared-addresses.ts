@@ -1,6 +1,6 @@
 /** Checks the virtual IP addresses of the store and the API, which move between control-plane nodes by ARP. */
 import { networkInterfaces } from 'node:os';
-import { CONTROL_MACHINES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
+import { CONTROL_PLANE_NODES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
 import { containsIp, ipRangeText, parseIp, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import { type SharedAddresses, entriesOf } from '../settings/pool-problems.js';
 import { probeAddress } from './arp-probe.js';
@@ -50,6 +50,6 @@ export function availabilityWarning(fleet: Fleet, controlPlaneNodes: number): st
     return `the cluster is not highly available, however many control-plane nodes it has: without --store-address, all writes stop while ${first} is down. To add --store-address and --api-address, ${fix}`;
   if (!fleet.apiAddress)
     return `the API is not highly available: without --api-address, a kubeconfig names one machine. Put a load balancer in front of the control-plane nodes, or ${fix}`;
-  if (controlPlaneNodes >= CONTROL_MACHINES_MAX) return undefined;
-  return `the cluster is not highly available until it has ${CONTROL_MACHINES_MAX} control-plane nodes: all writes stop while ${first} is down`;
+  if (controlPlaneNodes >= CONTROL_PLANE_NODES_MAX) return undefined;
+  return `the cluster is not highly available until it has ${CONTROL_PLANE_NODES_MAX} control-plane nodes: all writes stop while ${first} is down`;
 }

@@ -8,12 +8,12 @@ import { once } from 'node:events';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import {
-  isRecord,
+  isMachineRecord,
   type MachineRecord,
   machineSecretName,
   tokenSecretName,
 } from '../../schemas/fleet/machine-record.js';
-import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers } from '../../schemas/fleet/machines.js';
+import { CONTROL_PLANE_NODES_MAX, type Fleet, hasFailoverManagers } from '../../schemas/fleet/machines.js';
 import { FACTS_WAITERS_MAX, FactsFeed } from './facts-feed.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { type FleetRecords, nextJoinTime } from '../state/fleet-records.js';
@@ -119,7 +119,7 @@ export class JoinServer {
     const { records, joined, folder, logger } = this.deps;
     const { isControl, replaces, machine } = await records((kept) => this.#admit(kept, request));
     await joined();
-    const joinsVoters = isControl && replaces !== undefined && hasKeepers(this.deps.fleet());
+    const joinsVoters = isControl && replaces !== undefined && hasFailoverManagers(this.deps.fleet());
     if (joinsVoters) await addEtcdMember(machine.name, this.deps);
     logger.info({ machine: machine.name, token: request.id, isControl }, 'machine joined');
     const settings = folder.readSettings();
@@ -159,9 +159,9 @@ export class JoinServer {
         );
     }
     const others = all.filter(({ name }) => name !== replaces);
-    if (isControl && others.filter(({ address }) => address !== undefined).length >= CONTROL_MACHINES_MAX)
+    if (isControl && others.filter(({ address }) => address !== undefined).length >= CONTROL_PLANE_NODES_MAX)
       throw new JoinRejectedError(
-        `the cluster already has the maximum of ${CONTROL_MACHINES_MAX} control-plane nodes: run \`troupe machines replace NAME\` to replace a failed one`,
+        `the cluster already has the maximum of ${CONTROL_PLANE_NODES_MAX} control-plane nodes: run \`troupe machines replace NAME\` to replace a failed one`,
       );
     if (others.some((other) => isNodeOf(other, machine.name) || isNodeOf(machine, other.name)))
       throw new JoinRejectedError(
@@ -187,7 +187,7 @@ function recordOf({ machine }: JoinRequest, isControl: boolean, since: string): 
   const { name, address, simulated, settings, keys } = machine;
   const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
   const record = isControl ? { ...agents, address, keys } : { ...agents, keys: { agent: keys?.agent } };
-  if (!isRecord(record as MachineRecord))
+  if (!isMachineRecord(record as MachineRecord))
     throw new JoinRejectedError('invalid join request: the machine name or its keys are missing or invalid');
   return record as MachineRecord;
 }

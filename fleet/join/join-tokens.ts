@@ -2,7 +2,7 @@
  * Creates join tokens. The cluster stores only a hash of the secret. Anyone who has the token can join until it
  * expires.
  */
-import { joinTokenText } from '../../schemas/fleet/join-token.js';
+import { encodeJoinToken } from '../../schemas/fleet/join-token.js';
 import { tokenSecretName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -34,7 +34,7 @@ export async function createJoinToken(wanted: TokenOptions, context: TokenContex
   const record: TokenRecord = { hash: hashOf(secret), isControl, untilMs, usesLeft: uses, usedBy: [], replaces };
   await records.add(tokenSecretName(id), 'token', record);
   const places = fleet.controlMachines.map(({ address }) => `${hostIn(address)}:${fleet.ports.join}`);
-  return joinTokenText({
+  return encodeJoinToken({
     isControl,
     isReplacing: replaces !== undefined,
     id,

@@ -1,4 +1,9 @@
-import { CONTROL_MACHINES_MAX, hasKeepers, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
+import {
+  CONTROL_PLANE_NODES_MAX,
+  hasFailoverManagers,
+  isSameMachine,
+  localControlPlaneNode,
+} from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
 import type { MachinesOptions } from '../state/cluster-access.js';
@@ -11,11 +16,11 @@ import type { ControlPlaneMembers } from './quorum-rules.js';
 export async function readControlPlane(records: FleetRecords, options: MachinesOptions): Promise<ControlPlaneMembers> {
   const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
   const names = machines.map(({ name }) => name);
-  if (names.length < CONTROL_MACHINES_MAX) return { names, hasFailover: false };
+  if (names.length < CONTROL_PLANE_NODES_MAX) return { names, hasFailover: false };
   const folder = new FleetDirectory(options.fleet);
   const fleet = folder.exists ? folder.read() : undefined;
-  const own = fleet && ownControl(fleet);
+  const own = fleet && localControlPlaneNode(fleet);
   if (!own || !machines.some((one) => isSameMachine(own, one)))
     throw new Error(`this command must run on a control-plane node: use one of ${names.join(', ')}`);
-  return { names, hasFailover: hasKeepers(fleet) };
+  return { names, hasFailover: hasFailoverManagers(fleet) };
 }

@@ -2,7 +2,12 @@
  * Decides whether a control-plane node can be drained, replaced, removed or used for recovery. Each rule returns a
  * message for the user if not. Pure.
  */
-import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import {
+  CONTROL_PLANE_NODES_MAX,
+  type Fleet,
+  hasFailoverManagers,
+  localControlPlaneNode,
+} from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { findExcludingPeer } from '../supervisor/peer-reports.js';
 
@@ -14,7 +19,7 @@ export interface ControlPlaneMembers {
 
 export const controlPlaneOf = (fleet: Fleet): ControlPlaneMembers => ({
   names: fleet.controlMachines.map(({ name }) => name),
-  hasFailover: hasKeepers(fleet),
+  hasFailover: hasFailoverManagers(fleet),
 });
 
 /** Without failover managers, the first node is always the primary, regardless of how many replicas it has. */
@@ -42,7 +47,7 @@ export function findReplaceBlocker(name: string, control: ControlPlaneMembers): 
 export function findRemoveBlocker(name: string, control: ControlPlaneMembers): string | undefined {
   if (isFixedPrimary(name, control)) return `cannot remove ${name}: it runs the cluster's only Redis primary`;
   if (!control.hasFailover || !control.names.includes(name)) return undefined;
-  return `cannot remove ${name}: with fewer than ${CONTROL_MACHINES_MAX} control-plane nodes, the cluster could not tolerate a failure. Use \`${commandLine('machines', ['replace', name])}\` instead`;
+  return `cannot remove ${name}: with fewer than ${CONTROL_PLANE_NODES_MAX} control-plane nodes, the cluster could not tolerate a failure. Use \`${commandLine('machines', ['replace', name])}\` instead`;
 }
 
 /**
@@ -52,7 +57,8 @@ export function findRemoveBlocker(name: string, control: ControlPlaneMembers): s
 export function findRecoveryBlocker(fleet: Fleet, answers: ReadonlyMap<string, Fleet>): string | undefined {
   const { machine } = fleet;
   const control = controlPlaneOf(fleet);
-  if (!ownControl(fleet)) return `${machine} is a worker node: run this command on a surviving control-plane node`;
+  if (!localControlPlaneNode(fleet))
+    return `${machine} is a worker node: run this command on a surviving control-plane node`;
   if (control.names.length === 1)
     return `${machine} is already the only control-plane node: there is nothing to recover`;
   const ahead = findExcludingPeer(fleet, answers);

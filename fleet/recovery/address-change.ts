@@ -1,5 +1,10 @@
 /** The rules for moving a control-plane node to another IP address. Pure. */
-import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
+import {
+  type Fleet,
+  hasFailoverManagers,
+  localControlPlaneNode,
+  type VirtualIp,
+} from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { findExcludingPeer } from '../supervisor/peer-reports.js';
 import { controlPlaneOf, isFixedPrimary } from '../maintenance/quorum-rules.js';
@@ -22,7 +27,7 @@ export const withAddress = (fleet: Fleet, node: string, address: string): Fleet 
 
 /** The virtual IPs move to `device`, the interface that has the new address. */
 export function withOwnAddress(fleet: Fleet, change: AddressChange, device: string): Fleet {
-  const shared = (given: string | undefined, before: SharedAddress | undefined) => {
+  const shared = (given: string | undefined, before: VirtualIp | undefined) => {
     const address = given ?? before?.address;
     return address === undefined ? undefined : { address, interface: device };
   };
@@ -58,28 +63,28 @@ export function findMoveProblem(
   if (ahead !== undefined)
     return `${ahead} reports that this node was replaced or removed. Run \`${commandLine('reset')}\` here and join again`;
   const recover = `\`${commandLine('store', ['recover', '--address', address])}\``;
-  const outside = (hasKeepers(fleet) ? shared : given).find((one) => !isOnSubnet(one));
+  const outside = (hasFailoverManagers(fleet) ? shared : given).find((one) => !isOnSubnet(one));
   if (outside !== undefined) {
-    const fix = hasKeepers(fleet)
+    const fix = hasFailoverManagers(fleet)
       ? `Stay on that subnet, or, if all nodes have moved, run ${recover} on one and join the others again`
       : 'Choose a free address there';
     return `the virtual IP ${outside} is not on the subnet of ${address}. ${fix}`;
   }
   if (peers.size > 0 || isFixedPrimary(machine, controlPlaneOf(fleet))) return undefined;
   const first = commandLine('change-address', ['ADDRESS', '--node', controlMachines[0]!.name]);
-  const fix = hasKeepers(fleet) ? `run ${recover} here and join them again` : `run \`${first}\` here first`;
+  const fix = hasFailoverManagers(fleet) ? `run ${recover} here and join them again` : `run \`${first}\` here first`;
   return `no other control-plane node answers. Start them, or, if they have moved too, ${fix}`;
 }
 
 /** What the operator must still do after the move. `fleet` has the new address. */
 export function formatMoveInstructions(fleet: Fleet, kubeconfig: string, isOnSubnet: SubnetTest): string {
   const { machine, ports, apiAddress } = fleet;
-  const { address } = ownControl(fleet)!;
+  const { address } = localControlPlaneNode(fleet)!;
   const others = isFixedPrimary(machine, controlPlaneOf(fleet))
     ? `On every other machine that has lost contact with the cluster, run:\n\n  ${commandLine('change-address', [address, '--node', machine])}`
     : 'The other machines learn the new address automatically.';
   const kubeconfigs =
-    hasKeepers(fleet) && apiAddress
+    hasFailoverManagers(fleet) && apiAddress
       ? `Kubeconfigs that use the virtual IP ${apiAddress.address} need no change.`
       : `${kubeconfig} is up to date. Copy it again, or change the server in existing kubeconfigs:\n\n  kubectl config set-cluster ${fleet.cluster} --server https://${address}:${ports.api}`;
   const outside = sharedAddressesOf(fleet).filter((one) => !isOnSubnet(one));

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
-import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { onPath } from '../../server/node/docker-engine.js';
 import { machineAddress } from '../../server/process/machine-address.js';
@@ -47,7 +47,7 @@ export async function changeAddress(given: string | undefined, options: ChangeAd
   const progress = new Progress();
   if (process.getuid?.() !== 0) throw new Error('changing an address requires root: run the command with sudo');
   const { node = fleet.machine, storeAddress, apiAddress } = options;
-  const isOwnMove = node === fleet.machine && ownControl(fleet) !== undefined;
+  const isOwnMove = node === fleet.machine && localControlPlaneNode(fleet) !== undefined;
   if (!isOwnMove && (storeAddress ?? apiAddress) !== undefined)
     throw new Error('--store-address and --api-address apply only on the control-plane node that has moved');
   if (isOwnMove) return moveOwnNode({ address: ownAddress(given), storeAddress, apiAddress }, folder, progress);
@@ -72,7 +72,7 @@ async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progre
   // The other nodes must know the address before this one restarts. Without them, only its own API can record it.
   if (!hasStore) await publish(fleet.controlMachines.flatMap((one) => (peers.has(one.name) ? one.address : [])));
   else if (peers.size > 0 && isRunning(fleet) && describeLostAddress(fleet) === undefined) await publish([LOOPBACK]);
-  if (hasKeepers(fleet))
+  if (hasFailoverManagers(fleet))
     await progress.step('Updating the etcd member', () =>
       moveEtcdMember(address, { folder, fleet: () => fleet, clock }),
     );
@@ -80,9 +80,9 @@ async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progre
   if (!isRunning(fleet) || JSON.stringify({ ...moved(fleet), revision: fleet.revision }) !== JSON.stringify(fleet))
     await restartMachine(folder, progress, () => folder.write(moved(folder.read())));
   if (hasStore) await publish([LOOPBACK]);
-  const oldServer = `server: https://${hostIn(ownControl(fleet)!.address)}:`;
+  const oldServer = `server: https://${hostIn(localControlPlaneNode(fleet)!.address)}:`;
   const isStale = () =>
-    address !== ownControl(fleet)!.address &&
+    address !== localControlPlaneNode(fleet)!.address &&
     existsSync(folder.kubeconfig) &&
     readFileSync(folder.kubeconfig, 'utf8').includes(oldServer);
   for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs; ) await pause(200);
@@ -117,10 +117,10 @@ async function followOtherNode(
   );
   const theirs = facts.fleet;
   if (theirs.machine !== node) throw refusal(`the node at that address is ${theirs.machine}`);
-  if (ownControl(theirs)?.address !== address)
+  if (localControlPlaneNode(theirs)?.address !== address)
     throw refusal(`it has not moved yet. Run \`${commandLine('change-address', [address])}\` there first`);
   if (eraOf(theirs) < eraOf(fleet)) throw refusal('the cluster was restored or recovered without that node');
-  const isControl = ownControl(fleet) !== undefined;
+  const isControl = localControlPlaneNode(fleet) !== undefined;
   if (isControl && (eraOf(theirs) > eraOf(fleet) || !controlPlaneOf(fleet).names.includes(node)))
     throw refusal(`the two nodes no longer share a control plane. Run \`${commandLine('reset')}\` here and join again`);
   const write = () =>

@@ -6,7 +6,7 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { MARK_KEY } from '../failover/redis-state.js';
 import { SystemClock } from '../../runtime/process/clock.js';
-import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { Progress } from '../../server/process/progress.js';
@@ -32,20 +32,22 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
   const progress = new Progress();
   const folder = new FleetDirectory(file);
   const fleet = folder.read();
-  const answers = ownControl(fleet) ? await queryPeers(fleet, folder.secret('ca')) : new Map<string, Fleet>();
+  const answers = localControlPlaneNode(fleet)
+    ? await queryPeers(fleet, folder.secret('ca'))
+    : new Map<string, Fleet>();
   const why = findRecoveryBlocker(fleet, answers);
   if (why !== undefined) throw new Error(why);
   const isMoved = describeLostAddress(fleet) !== undefined;
   if (isMoved && given === undefined)
     throw new Error(
-      `this machine no longer has its IP address ${ownControl(fleet)!.address}: specify the new one with --address`,
+      `this machine no longer has its IP address ${localControlPlaneNode(fleet)!.address}: specify the new one with --address`,
     );
-  const address = ownAddress(given ?? ownControl(fleet)!.address);
+  const address = ownAddress(given ?? localControlPlaneNode(fleet)!.address);
   const others = controlPlaneOf(fleet).names.filter((name) => name !== fleet.machine);
   const lost = others.filter((name) => !answers.has(name));
   // etcd cannot start without the node's address, and only etcd knows which copy was the newest.
-  const isViewLost = isMoved && hasKeepers(fleet);
-  const copy = await inspectLocalCopy(fleet, folder, hasKeepers(fleet) && !isViewLost);
+  const isViewLost = isMoved && hasFailoverManagers(fleet);
+  const copy = await inspectLocalCopy(fleet, folder, hasFailoverManagers(fleet) && !isViewLost);
   const missing = isViewLost
     ? `The last write to the copy on ${fleet.machine} was at ${copy.lastWrite.toISOString()}: later writes on other nodes are lost`
     : describeDataLoss(copy);
@@ -61,7 +63,7 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
     becomeOnlyControlPlaneNode(withOwnAddress(fleet, { address }, interfaceOf(address)), folder),
   );
   const follow = commandLine('change-address', [address, '--node', fleet.machine]);
-  const workers = address === ownControl(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
+  const workers = address === localControlPlaneNode(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
   process.stdout.write(
     `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${folder.kubeconfig}\n\n${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`,
   );
@@ -91,7 +93,7 @@ async function inspectLocalCopy(fleet: Fleet, folder: FleetDirectory, hasView: b
  */
 function becomeOnlyControlPlaneNode(fleet: Fleet, folder: FleetDirectory): void {
   rmSync(path.join(fleet.data, 'voter'), { recursive: true, force: true });
-  const { name, address } = ownControl(fleet)!;
+  const { name, address } = localControlPlaneNode(fleet)!;
   const machines = folder.readMachines().filter((one) => one.address === undefined || one.name === name);
   folder.writeMachines(machines.map((one) => (one.name === name ? { ...one, address } : one)));
   folder.isAuthoritative = true;

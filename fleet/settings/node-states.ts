@@ -1,5 +1,5 @@
 /** Fetches the settings revision that each control-plane node runs. */
-import { ownControl } from '../../schemas/fleet/machines.js';
+import { localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { fetchStatus, SettingsNotServedError, type SettingsStatus } from './settings-client.js';
 
@@ -16,7 +16,7 @@ export interface NodeState {
 /** The state of each control-plane node, this one first. Throws on a worker. */
 export function nodeStates(folder: FleetDirectory): Promise<readonly NodeState[]> {
   const fleet = folder.read();
-  const own = ownControl(fleet);
+  const own = localControlPlaneNode(fleet);
   if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
   const states = [own, ...fleet.controlMachines.filter((one) => one !== own)].map(({ name, address }) =>
     fetchStatus(folder, address).then(

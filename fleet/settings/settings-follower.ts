@@ -1,6 +1,6 @@
 /** Keeps this machine's settings current: fetches them from the control-plane nodes, and restarts what they affect. */
 import { sleep } from '../../runtime/process/clock.js';
-import { ownControl, servesApi } from '../../schemas/fleet/machines.js';
+import { localControlPlaneNode, servesApi } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { processRoles, settingCatalog } from './setting-flags.js';
@@ -79,7 +79,7 @@ export class SettingsFollower {
   async #poll(): Promise<void> {
     try {
       const fleet = this.folder.read();
-      const isControl = ownControl(fleet) !== undefined;
+      const isControl = localControlPlaneNode(fleet) !== undefined;
       const others = fleet.controlMachines.filter(({ name }) => name !== fleet.machine).map(({ address }) => address);
       if (isControl) await Promise.allSettled(others.map((address) => this.#pollPeer(address, fleet.era ?? 0)));
       else await this.#pollAsWorker(others);

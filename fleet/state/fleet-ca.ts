@@ -15,7 +15,7 @@ import {
 } from '../../gateway/access/dated-certificate.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
-import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
+import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from './fleet-directory.js';
 
 interface Ports {
@@ -76,6 +76,6 @@ const storedPem = (folder: FleetDirectory, name: 'ca' | 'certificate'): string |
 /** Every node's certificate includes the virtual IPs, because they can move to any node at any time. */
 function namesOf(fleet: Fleet) {
   const shared = [fleet.storeAddress, fleet.apiAddress].flatMap((one) => one?.address ?? []);
-  const own = ownControl(fleet)?.address ?? [];
+  const own = localControlPlaneNode(fleet)?.address ?? [];
   return { dnsNames: ['localhost', fleet.machine], addresses: [...new Set(['127.0.0.1', own, shared].flat())] };
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, fleetIn, ownControl, secretsBeside } from '../../schemas/fleet/machines.js';
+import { type Fleet, parseFleetFile, localControlPlaneNode, fleetSecretFiles } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { type AuditFiles, auditFiles, parseAuditFiles, splitAuditFiles } from './audit-files.js';
@@ -27,7 +27,7 @@ export class FleetDirectory {
         `this machine is not part of a cluster: create one with \`${commandLine('init')}\`, or join one with \`${commandLine('join', ['TOKEN'])}\``,
       );
     try {
-      return fleetIn(readFileSync(this.file, 'utf8'));
+      return parseFleetFile(readFileSync(this.file, 'utf8'));
     } catch (error) {
       throw new Error(`failed to read ${this.file}: ${(error as Error).message}`);
     }
@@ -44,15 +44,15 @@ export class FleetDirectory {
     return path.join(this.directory, 'admin.kubeconfig');
   }
 
-  path(name: keyof typeof secretsBeside): string {
-    return path.join(this.directory, secretsBeside[name]);
+  path(name: keyof typeof fleetSecretFiles): string {
+    return path.join(this.directory, fleetSecretFiles[name]);
   }
 
-  secret(name: keyof typeof secretsBeside): string {
+  secret(name: keyof typeof fleetSecretFiles): string {
     return readFileSync(this.path(name), 'utf8').trim();
   }
 
-  writeSecret(name: keyof typeof secretsBeside, text: string): void {
+  writeSecret(name: keyof typeof fleetSecretFiles, text: string): void {
     makeFolder(path.dirname(this.path(name)), 0o700);
     writeFileAtomicSync(this.path(name), `${text.trim()}\n`, 0o600);
   }
@@ -97,7 +97,7 @@ export class FleetDirectory {
 
   #settingsOfFleetFile(): FleetSettings {
     const fleet = this.read();
-    const mode = ownControl(fleet) && fleet.authorizationMode;
+    const mode = localControlPlaneNode(fleet) && fleet.authorizationMode;
     return { revision: 0, flags: mode ? { '--authorization-mode': [mode] } : {}, files: {} };
   }
 

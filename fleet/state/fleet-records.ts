@@ -3,11 +3,11 @@ import type { ClusterClient } from '../../client/cluster-client.js';
 import { ServerError } from '../../client/cluster-client.js';
 import {
   FLEET_LABEL,
-  isRecord,
+  isMachineRecord,
   type MachineRecord,
   machineSecretName,
   nodesOf,
-  RECORDS_PLACE,
+  RECORDS_PATH,
 } from '../../schemas/fleet/machine-record.js';
 
 interface Secret {
@@ -33,8 +33,8 @@ export class FleetRecords {
 
   /** Control-plane nodes come first, in join order. Invalid records, such as manually edited ones, are skipped. */
   async machines(): Promise<Versioned<readonly MachineRecord[]>> {
-    const { items, metadata } = await this.client.get<SecretList>(RECORDS_PLACE, machineSelector);
-    const machines = items.map((secret) => decodeRecord<MachineRecord>(secret)).filter(isRecord);
+    const { items, metadata } = await this.client.get<SecretList>(RECORDS_PATH, machineSelector);
+    const machines = items.map((secret) => decodeRecord<MachineRecord>(secret)).filter(isMachineRecord);
     const order = ({ address, since, name }: MachineRecord) => `${address === undefined ? 1 : 0} ${since} ${name}`;
     return {
       value: machines.toSorted((a, b) => (order(a) < order(b) ? -1 : 1)),
@@ -75,7 +75,7 @@ export class FleetRecords {
 
   async add(name: string, kind: 'machine' | 'token', value: unknown): Promise<boolean> {
     try {
-      await this.client.json('POST', RECORDS_PLACE, { body: secretOf(name, kind, value) });
+      await this.client.json('POST', RECORDS_PATH, { body: secretOf(name, kind, value) });
       return true;
     } catch (error) {
       if (isCode(error, 409)) return false;
@@ -86,7 +86,7 @@ export class FleetRecords {
   /** Returns undefined if the record does not exist. */
   async read<T>(name: string): Promise<Versioned<T> | undefined> {
     try {
-      const secret = await this.client.get<Secret>(`${RECORDS_PLACE}/${name}`);
+      const secret = await this.client.get<Secret>(`${RECORDS_PATH}/${name}`);
       return { value: decodeRecord<T>(secret), version: secret.metadata.resourceVersion ?? '' };
     } catch (error) {
       if (isCode(error, 404)) return undefined;
@@ -97,7 +97,7 @@ export class FleetRecords {
   /** Returns false on a resourceVersion conflict. */
   async replace(name: string, kind: 'machine' | 'token', value: unknown, version: string): Promise<boolean> {
     try {
-      await this.client.json('PUT', `${RECORDS_PLACE}/${name}`, { body: secretOf(name, kind, value, version) });
+      await this.client.json('PUT', `${RECORDS_PATH}/${name}`, { body: secretOf(name, kind, value, version) });
       return true;
     } catch (error) {
       if (isCode(error, 409)) return false;
@@ -108,7 +108,7 @@ export class FleetRecords {
   /** Returns false if the record did not exist. */
   async remove(name: string): Promise<boolean> {
     try {
-      await this.client.json('DELETE', `${RECORDS_PLACE}/${name}`);
+      await this.client.json('DELETE', `${RECORDS_PATH}/${name}`);
       return true;
     } catch (error) {
       if (isCode(error, 404)) return false;
@@ -119,7 +119,7 @@ export class FleetRecords {
   /** Resolves when any machine record has changed since `resourceVersion`, or after `seconds`. */
   async waitForChange(resourceVersion: string, seconds: number): Promise<void> {
     const query = { ...machineSelector, watch: '1', resourceVersion, timeoutSeconds: String(seconds) };
-    const events = await this.client.open('GET', RECORDS_PLACE, { query });
+    const events = await this.client.open('GET', RECORDS_PATH, { query });
     for await (const _ of events) break;
     events.destroy();
   }

@@ -1,6 +1,6 @@
 /** Determines this machine's address and interface on the fleet's network. */
 import { networkInterfaces } from 'node:os';
-import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
+import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 
@@ -23,7 +23,7 @@ export function ownAddress(given: string | undefined): string {
 
 /** One line with the cause and the fix if this is a control-plane node that no longer has its address. */
 export function describeLostAddress(fleet: Fleet): string | undefined {
-  const own = ownControl(fleet)?.address;
+  const own = localControlPlaneNode(fleet)?.address;
   if (own === undefined || localAddresses().some(({ address }) => address === own)) return undefined;
   const command = commandLine('change-address', [machineAddress() ?? 'ADDRESS']);
   return `the control plane on ${fleet.machine} cannot run because this machine no longer has its IP address ${own}: restore that address, or run \`${command}\``;

@@ -1,11 +1,11 @@
 /** Estimates which writes a node's copy of the store may lack when the other copies are gone. Pure. */
-import type { FleetView, Mark } from '../failover/view.js';
+import type { FleetView, TermMarker } from '../failover/view.js';
 
 export interface LocalStoreCopy {
   readonly machine: string;
   /** The last view known to this node's etcd member. Undefined if the cluster had no failover managers. */
   readonly view: FleetView | undefined;
-  readonly mark: Mark | undefined;
+  readonly mark: TermMarker | undefined;
   /** Modification time of the store's file. */
   readonly lastWrite: Date;
 }

@@ -5,7 +5,7 @@
 import { silentLogger } from '../../runtime/process/logger.js';
 import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
 import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
-import { type Fleet, hasKeepers, ownControl, storeHost } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasFailoverManagers, localControlPlaneNode, storeHost } from '../../schemas/fleet/machines.js';
 import { assertClusterName, storeSettings } from '../../server/cluster/settings.js';
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
@@ -28,7 +28,7 @@ export interface StoreAccess extends RedisAccess {
 
 /** The Redis primary's address. Uses loopback if the primary is always on this node, whose address may have changed. */
 export const adminStoreHost = (fleet: Fleet): string =>
-  !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine ? '127.0.0.1' : storeHost(fleet);
+  !hasFailoverManagers(fleet) && fleet.controlMachines[0]?.name === fleet.machine ? '127.0.0.1' : storeHost(fleet);
 
 /** Throws one line if the options do not identify a store. */
 export function storeAccess(options: StoreOptions): StoreAccess {
@@ -41,7 +41,7 @@ export function storeAccess(options: StoreOptions): StoreAccess {
   if (!folder.exists)
     throw new Error('this machine is not part of a fleet: specify the store with --store redis://troupe.admin@HOST');
   const fleet = folder.read();
-  if (!ownControl(fleet))
+  if (!localControlPlaneNode(fleet))
     throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   return {
     url: `rediss://${hostIn(adminStoreHost(fleet))}:${fleet.ports.redis}`,

@@ -11,9 +11,9 @@ import { eachDay } from '../../runtime/process/each-day.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import {
   type Fleet,
-  hasKeepers,
+  hasFailoverManagers,
   isSameMachine,
-  ownControl,
+  localControlPlaneNode,
   servesApi,
   storeHost,
 } from '../../schemas/fleet/machines.js';
@@ -56,7 +56,7 @@ export class FleetMachine {
     private readonly life: Life,
   ) {
     this.#fleet = folder.read();
-    this.#machines = ownControl(this.#fleet) ? folder.readMachines() : [];
+    this.#machines = localControlPlaneNode(this.#fleet) ? folder.readMachines() : [];
   }
 
   /** Resolves when the machine's processes have been started. */
@@ -67,7 +67,7 @@ export class FleetMachine {
       await this.#queue;
       await this.supervisor.stop();
     });
-    if (ownControl(this.#fleet)) {
+    if (localControlPlaneNode(this.#fleet)) {
       // A running peer responds immediately, so do not wait long for the others.
       await Promise.race([this.#checkPeers(), sleep(life.clock, peerResponseMs)]);
       void this.#watchPeers();
@@ -77,7 +77,7 @@ export class FleetMachine {
     await this.#reconcile();
     life.ends.push(eachDay(life.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
-    if (!ownControl(this.#fleet)) return void this.#watchControlPlane();
+    if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = life;
     const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
     const records = <T>(work: (kept: FleetRecords) => Promise<T>) => this.#withRecords(work);
@@ -91,7 +91,7 @@ export class FleetMachine {
   /** Reconciles certificates, files and processes with the current fleet state. */
   #reconcile(): Promise<void> {
     return this.#enqueue(async () => {
-      const isControl = ownControl(this.#fleet) !== undefined;
+      const isControl = localControlPlaneNode(this.#fleet) !== undefined;
       const wasInvalid = isControl && hasInvalidCertificate(this.folder, this.life.clock.now());
       if (isControl && ensureFleetCertificates(this.folder, this.#fleet, this.life))
         this.#joinServer?.reloadCertificate();
@@ -159,7 +159,8 @@ export class FleetMachine {
       try {
         const lostAddress = describeLostAddress(this.#fleet);
         if (lostAddress !== undefined) progress.say(`troupe: ${lostAddress}`);
-        if (ownControl(this.#fleet) && hasInvalidCertificate(this.folder, clock.now())) await this.#reconcile();
+        if (localControlPlaneNode(this.#fleet) && hasInvalidCertificate(this.folder, clock.now()))
+          await this.#reconcile();
         const address = machineAddress();
         if (address === undefined || address === agentAddress) continue;
         agentAddress = address;
@@ -217,7 +218,7 @@ export class FleetMachine {
       if (!isNew) throw new Error('the machine records exist but cannot be parsed');
       return this.#syncRecords(records);
     }
-    const own = ownControl(this.#fleet);
+    const own = localControlPlaneNode(this.#fleet);
     if (own && found.value.some((one) => isSameMachine(own, one))) await this.#applyRecords(found);
     else this.life.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
     return found;
@@ -230,7 +231,7 @@ export class FleetMachine {
       address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }) },
     );
     // Dropping out of failover mode could make this node serve stale data as the primary.
-    if (hasKeepers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)
+    if (hasFailoverManagers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)
       return this.life.logger.error(
         { controlMachines },
         'ignoring the machine records because control-plane nodes are missing from them',
@@ -244,7 +245,7 @@ export class FleetMachine {
     }
     await this.#reconcile();
     // Without failover managers, a replica reads the address of its primary only at startup.
-    if (!hasKeepers(this.#fleet) && storeHost(this.#fleet) !== primary)
+    if (!hasFailoverManagers(this.#fleet) && storeHost(this.#fleet) !== primary)
       await this.#enqueue(() => this.supervisor.restart('redis'));
   }
 
@@ -266,8 +267,8 @@ export class FleetMachine {
    */
   #publishKubeconfig(own: string): void {
     const { apiAddress, ports } = this.#fleet;
-    const shared = hasKeepers(this.#fleet) ? apiAddress : undefined;
-    const { address } = shared ?? ownControl(this.#fleet)!;
+    const shared = hasFailoverManagers(this.#fleet) ? apiAddress : undefined;
+    const { address } = shared ?? localControlPlaneNode(this.#fleet)!;
     const server = `server: https://${hostIn(address)}:${ports.api}`;
     const text = readFileSync(own, 'utf8').replace(/server: https:\S+/, server);
     const file = this.folder.kubeconfig;

@@ -8,7 +8,7 @@ import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, readdirSync, rea
 import path from 'node:path';
 import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
-import { type Release, release, UNSAID_FORMAT } from '../../schemas/release.js';
+import { type Release, release, DEFAULT_FORMAT } from '../../schemas/release.js';
 import { settingCatalog } from '../settings/setting-flags.js';
 
 const bundle = path.join('build', 'bundle');
@@ -69,7 +69,7 @@ export class InstalledVersions {
   releaseOf(name: string): Release {
     const file = path.join(this.#directory, name, 'release.json');
     if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
-    return { version: name, format: UNSAID_FORMAT, formatOldest: UNSAID_FORMAT };
+    return { version: name, format: DEFAULT_FORMAT, formatOldest: DEFAULT_FORMAT };
   }
 
   /** The settings that a stored version supports, or undefined for a release without fleet settings. */

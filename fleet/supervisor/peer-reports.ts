@@ -1,6 +1,11 @@
 /** Evaluates what control-plane nodes report about the cluster, and updates this machine's configuration from it. */
 import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
-import { type ControlMachine, type Fleet, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
+import {
+  type ControlPlaneNode,
+  type Fleet,
+  isSameMachine,
+  localControlPlaneNode,
+} from '../../schemas/fleet/machines.js';
 import { fetchFleetFacts } from '../join/join-client.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetFacts } from '../join/join-messages.js';
@@ -49,7 +54,7 @@ export async function queryPeers(
 ): Promise<ReadonlyMap<string, Fleet>> {
   const others = fleet.controlMachines.filter(({ name }) => name !== fleet.machine);
   const answers = new Map<string, Fleet>();
-  const query = async ({ name, address }: ControlMachine) => {
+  const query = async ({ name, address }: ControlPlaneNode) => {
     const facts = await fetchFleetFacts(`${hostIn(address)}:${fleet.ports.join}`, ca).catch(() => undefined);
     if (facts) onResponse(answers.set(name, facts.fleet));
   };
@@ -62,7 +67,7 @@ export async function queryPeers(
  * is not enough, because it may not have seen this node join yet, unless it knows a newer node with the same name.
  */
 export function findExcludingPeer(fleet: Fleet, others: ReadonlyMap<string, Fleet>): string | undefined {
-  const own = ownControl(fleet);
+  const own = localControlPlaneNode(fleet);
   if (!own) return undefined;
   const later = [...others].find(([, theirs]) => eraOf(theirs) > eraOf(fleet));
   const without = [...others].filter(
@@ -73,8 +78,8 @@ export function findExcludingPeer(fleet: Fleet, others: ReadonlyMap<string, Flee
 }
 
 /** A node's join time stays the same when its address changes. */
-const isSameNode = (own: ControlMachine, other: ControlMachine): boolean =>
+const isSameNode = (own: ControlPlaneNode, other: ControlPlaneNode): boolean =>
   isSameMachine(own, other) || (own.name === other.name && own.since !== undefined && own.since === other.since);
 
-const succeeds = (one: ControlMachine, other: ControlMachine): boolean =>
+const succeeds = (one: ControlPlaneNode, other: ControlPlaneNode): boolean =>
   one.name === other.name && one.since !== undefined && other.since !== undefined && one.since > other.since;

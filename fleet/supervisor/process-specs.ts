@@ -3,7 +3,13 @@ import { totalmem } from 'node:os';
 import path from 'node:path';
 import { readFileSync } from 'node:fs';
 import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../schemas/fleet/machines.js';
+import {
+  type Fleet,
+  hasFailoverManagers,
+  localControlPlaneNode,
+  servesApi,
+  storeHost,
+} from '../../schemas/fleet/machines.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { CONTROL_PLANE_LABEL } from '../../server/flags/node-registration-flags.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
@@ -39,14 +45,14 @@ export function buildProcessSpecs(
   const settings = settingsInEffect(folder, fleet, machines);
   const troupe = (role: TroupeRole, more: readonly string[]) => troupeSpec(folder, fleet, role, more, settings);
   const agentFlags = [...(runtime ? ['--runtime', runtime] : []), '--yes'];
-  if (!ownControl(fleet)) return [troupe('agent', agentFlags)];
+  if (!localControlPlaneNode(fleet)) return [troupe('agent', agentFlags)];
   const api = ['--api', `0.0.0.0:${fleet.ports.api}`];
   const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
-  const durability = hasKeepers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
+  const durability = hasFailoverManagers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
   return [
     redisSpec(folder, fleet, machines),
     natsSpec(folder, fleet, machines),
-    ...(hasKeepers(fleet) ? [etcdSpec(folder, fleet), failoverManagerSpec(folder, fleet)] : []),
+    ...(hasFailoverManagers(fleet) ? [etcdSpec(folder, fleet), failoverManagerSpec(folder, fleet)] : []),
     troupe('host', [...durability, ...years]),
     ...(servesApi(fleet) ? [troupe('gateway', [...api, ...years])] : []),
     troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
@@ -60,7 +66,9 @@ export function settingsInEffect(
   machines: readonly MachineRecord[],
 ): SettingValues {
   const cluster = folder.readSettings();
-  const own = ownControl(fleet) ? machines.find(({ name }) => name === fleet.machine)?.settings : cluster.machineFlags;
+  const own = localControlPlaneNode(fleet)
+    ? machines.find(({ name }) => name === fleet.machine)?.settings
+    : cluster.machineFlags;
   return mergeSettings(cluster, pickSettings(withoutFiles(own), isNodeSetting));
 }
 
@@ -175,7 +183,7 @@ function troupeSpec(
   const keys = keyFilesOf(folder.directory, role);
   // A control-plane process connects to its local NATS server and discovers the others from it, so it needs no restart
   // when nodes are added.
-  const own = ownControl(fleet);
+  const own = localControlPlaneNode(fleet);
   const servers = own ? [own] : controlMachines;
   const bus = servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`).join(',');
   const isAgent = role === 'agent';

@@ -1,6 +1,6 @@
 /** Generates the NATS and Redis configuration of a control-plane node from the fleet and the machine records. Pure. */
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { redisSettings } from '../failover/server-settings.js';
 import { type Member, memberId } from '../permissions/members.js';
 import { natsAccount } from '../permissions/nats-account.js';
@@ -32,7 +32,7 @@ const membersOf = (machines: readonly MachineRecord[]): readonly KnownMember[] =
  */
 export function natsConfig(fleet: Fleet, machines: readonly MachineRecord[], folder: string): string {
   const { ports, cluster, controlMachines } = fleet;
-  const address = ownControl(fleet)?.address ?? '127.0.0.1';
+  const address = localControlPlaneNode(fleet)?.address ?? '127.0.0.1';
   const tls = (more = '') =>
     `tls { ca_file: "${folder}/${tlsFiles.ca}", cert_file: "${folder}/${tlsFiles.certificate}", key_file: "${folder}/${tlsFiles.key}"${more} }`;
   const members = new Map(membersOf(machines).map((member) => [memberId(member), member]));
@@ -113,6 +113,6 @@ export function redisConfig(
 function replicationSettings(fleet: Fleet): Readonly<Record<string, string>> {
   const { machine, controlMachines, ports } = fleet;
   const [first] = controlMachines;
-  if (hasKeepers(fleet)) return {};
+  if (hasFailoverManagers(fleet)) return {};
   return { replicaof: first === undefined || first.name === machine ? 'no one' : `${first.address} ${ports.redis}` };
 }

@@ -2,8 +2,8 @@
  * `troupe upgrade`: switches this machine's processes to the installed version, or back to the previous one. Pods keep
  * running.
  */
-import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
-import { type Release, whyOtherFormat } from '../../schemas/release.js';
+import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { type Release, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
 import { waitUntilReady, restartMachine } from '../install/machine-lifecycle.js';
@@ -37,7 +37,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
   const from = selection.current;
   if (to === from) return progress.say(`${fleet.machine} already runs ${from}.`);
-  const { flags } = settingsInEffect(folder, fleet, ownControl(fleet) ? folder.readMachines() : []);
+  const { flags } = settingsInEffect(folder, fleet, localControlPlaneNode(fleet) ? folder.readMachines() : []);
   const unknown = unsupportedFlags(flags, fleet, versions.knownFlagsOf(to));
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));
@@ -46,8 +46,8 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
       `no changes were made: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
     );
   if (unknown.length > 0) progress.say(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
-  if (ownControl(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
-  if (ownControl(fleet) && hasKeepers(fleet)) await handOver(fleet.machine, options);
+  if (localControlPlaneNode(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
+  if (localControlPlaneNode(fleet) && hasFailoverManagers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {
     await restartMachine(folder, progress, choose);
     await returnToService(fleet, folder, options);
@@ -75,13 +75,13 @@ async function assertSupportsFormat(name: string, its: Release, options: Upgrade
   const why =
     format > its.format
       ? `uses storage format ${format}, but version ${name} supports formats only up to ${its.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`
-      : whyOtherFormat(format, its);
+      : findFormatMismatch(format, its);
   if (why !== undefined) throw new Error(`no changes were made: the cluster ${why}`);
 }
 
 /** Waits until this node has caught up and serves the API again, so that the next one can be upgraded. */
 async function returnToService(fleet: Fleet, folder: FleetDirectory, options: UpgradeOptions): Promise<void> {
-  if (!ownControl(fleet) || !hasKeepers(fleet)) return;
+  if (!localControlPlaneNode(fleet) || !hasFailoverManagers(fleet)) return;
   await waitForReplication(fleet.machine, folder);
   await withCluster(options, (records) => setLeaving(fleet.machine, false, records));
   await waitUntilReady(fleet.data, ['gateway']);

@@ -26,7 +26,7 @@ export class BootstrapTokens implements TokenVerifier {
     if (!shown) return undefined;
     const entry = (await this.caches.of('secrets')).get(shown.key);
     const kept = entry && bootstrapTokenOf(entry.key, entry.object);
-    if (!kept?.groups || !kept.authenticates || kept.endMs <= this.clock.now()) return undefined;
+    if (!kept?.groups || !kept.authenticates || kept.expiresAtMs <= this.clock.now()) return undefined;
     if (!timingSafeEqual(digest(kept.secret), digest(shown.secret))) return undefined;
     return authenticated({ name: `system:bootstrap:${kept.id}`, groups: kept.groups });
   }

@@ -1,7 +1,7 @@
 /** Checks on every request that a client certificate has not expired or been revoked. A connection may outlive it. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { CacheEntry, ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { BACKDATED_MS, PEOPLE, peopleIn } from '../../schemas/kinds/access/people.js';
+import { BACKDATED_MS, USER_REGISTRY, readRegisteredUsers } from '../../schemas/kinds/access/user-registry.js';
 import type { User } from './user.js';
 
 export class CertificateValidity {
@@ -25,12 +25,12 @@ export class CertificateValidity {
   }
 
   #look(): void {
-    const cache = this.caches.loaded(PEOPLE.type);
+    const cache = this.caches.loaded(USER_REGISTRY.type);
     if (!cache) return;
-    const entry = cache.get(PEOPLE.key);
+    const entry = cache.get(USER_REGISTRY.key);
     if (entry === this.#seen) return;
     this.#seen = entry;
-    const people = [...peopleIn(entry?.object).values()];
+    const people = [...readRegisteredUsers(entry?.object).values()];
     this.#refusedBeforeMs = new Map(
       people.flatMap(({ name, refusedBefore }) => (refusedBefore ? [[name, Date.parse(refusedBefore)]] : [])),
     );

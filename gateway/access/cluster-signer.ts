@@ -5,7 +5,7 @@ import { createPublicKey, X509Certificate } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { AlternativeName, RequestedCertificate } from '../../schemas/kinds/access/requested-certificate.js';
-import { BACKDATED_MS, CERTIFICATE_LIFE_MAX_MS } from '../../schemas/kinds/access/people.js';
+import { BACKDATED_MS, CERTIFICATE_LIFE_MAX_MS } from '../../schemas/kinds/access/user-registry.js';
 import { type CertificateAndKey, signedCertificate } from './certificate.js';
 import { bitString, oid, sequence, setOf, tagged, utf8String } from './der.js';
 

@@ -4,7 +4,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import { RareWarnings } from '../../runtime/process/rare-warnings.js';
 import { KeptAnswers } from '../../runtime/webhooks/kept-answers.js';
 import type { PostReview } from '../../runtime/webhooks/post-json.js';
-import { answerOf } from '../../schemas/access/access-expression.js';
+import { evaluateAccessExpression } from '../../schemas/access/access-expression.js';
 import type { WebhookAuthorizerRules } from '../../schemas/access/authorizer-rules.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 import type { AccessAttributes, AccessDecision, AccessRules, Authorizer } from './authorizer.js';
@@ -34,7 +34,7 @@ export class WebhookAuthorizer implements Authorizer {
     } catch (error) {
       const { message } = error as Error;
       this.#warnings.warn({ authorizer: this.rules.name, error: message }, 'failed to query the authorization webhook');
-      return { ...(this.rules.refusesOnError ? REFUSED : NO_OPINION), error: message };
+      return { ...(this.rules.deniesOnError ? REFUSED : NO_OPINION), error: message };
     }
   }
 
@@ -49,7 +49,7 @@ export class WebhookAuthorizer implements Authorizer {
     const about = { uid: '', extra: {}, ...spec };
     for (const condition of this.rules.conditions) {
       try {
-        if (answerOf(condition, about) !== true) return false;
+        if (evaluateAccessExpression(condition, about) !== true) return false;
       } catch (error) {
         errors.push(error as Error);
       }
@@ -62,14 +62,14 @@ export class WebhookAuthorizer implements Authorizer {
     const key = JSON.stringify(spec);
     const known = this.#answers.get(key);
     if (known) return known;
-    const { reviewVersion, timeoutMs, allowedMs, refusedMs } = this.rules;
+    const { reviewVersion, timeoutMs, allowedMs, deniedMs } = this.rules;
     const apiVersion = `authorization.k8s.io/${reviewVersion}`;
     const said = await this.post(
       { kind: 'SubjectAccessReview', apiVersion, spec: sentSpec(spec, reviewVersion) },
       timeoutMs,
     );
     const decision = decisionIn(said);
-    this.#answers.keep(key, decision, decision.allowed ? allowedMs : refusedMs);
+    this.#answers.keep(key, decision, decision.allowed ? allowedMs : deniedMs);
     return decision;
   }
 }

@@ -10,7 +10,7 @@ import { AlreadyExistsError, NotFoundError } from '../../schemas/errors.js';
 import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { Create, Written } from '../../schemas/messages/resource.js';
-import { managedFieldsIn } from '../../schemas/meta/canonical.js';
+import { readManagedFields } from '../../schemas/meta/canonical.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
@@ -29,7 +29,7 @@ async function unusedDefinition({ parts }: ResourceCall, name: string): Promise<
   await definitions.fresh();
   const entry = definitions.get(name);
   if (!entry || entry.object.metadata.deletionTimestamp) return undefined;
-  if (!isBundledDefinition(entry.object, managedOfText(managedFieldsIn(entry.bytes)))) return undefined;
+  if (!isBundledDefinition(entry.object, managedOfText(readManagedFields(entry.bytes)))) return undefined;
   const isEstablished = (entry.object['status']?.conditions ?? []).length > 0;
   if (!parts.catalog.customType(name)) return isEstablished ? undefined : entry.object;
   const objects = await parts.caches.of(name);

@@ -3,7 +3,7 @@
  * permissions also waits for the other gateways' access leases to expire. With several processes the change event may
  * be late or lost, and the next request must not be allowed in the meantime.
  */
-import { PEOPLE } from '../../schemas/kinds/access/people.js';
+import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
 import { RBAC_GROUP } from '../../schemas/kinds/access/role.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Verb } from '../resource-call.js';
@@ -13,7 +13,7 @@ import type { ResourcePath } from '../resource-path.js';
 export function changesAccess({ group, type }: KindDefinition, verb: string, path: ResourcePath): boolean {
   if (verb === 'get' || verb === 'list' || verb === 'watch') return false;
   if (type === 'serviceaccounts') return verb === 'delete' || verb === 'deletecollection';
-  return group === RBAC_GROUP || (path.name === PEOPLE.name && path.namespace === PEOPLE.namespace);
+  return group === RBAC_GROUP || (path.name === USER_REGISTRY.name && path.namespace === USER_REGISTRY.namespace);
 }
 
 export const inEffect =

@@ -1,6 +1,6 @@
 /** DELETE of one object. */
 import type { Status } from '../../schemas/errors.js';
-import { ANSWERS_DELETED_OBJECT } from '../../schemas/meta/delete-answers.js';
+import { RETURNS_DELETED_OBJECT } from '../../schemas/meta/delete-responses.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
 import { encoded } from '../encode.js';
@@ -30,7 +30,7 @@ export async function deleteOne(call: ResourceCall): Promise<ApiResponse> {
   // 202 means accepted, but not done yet. Only clients that use the old option `orphanDependents` get it.
   if (written.result === 'terminating' || written.result === 'unchanged')
     return writtenResponse(call, options.orphanDependents === false ? 202 : 200, written, negotiated);
-  if (ANSWERS_DELETED_OBJECT.has(call.definition.type)) return writtenResponse(call, 200, written, negotiated);
+  if (RETURNS_DELETED_OBJECT.has(call.definition.type)) return writtenResponse(call, 200, written, negotiated);
   const status = Buffer.from(`${JSON.stringify(successStatus(call, warned(call, written)))}\n`);
   return encoded(200, status, { ...negotiated, shape: 'object' });
 }

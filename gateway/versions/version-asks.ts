@@ -10,7 +10,7 @@ import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cac
 import { StatusError } from '../../schemas/errors.js';
 import { ask as limits } from '../../schemas/limits.js';
 import type { Create, Patch, Replace, Written } from '../../schemas/messages/resource.js';
-import { encodeCanonical, managedFieldsIn, splice, spliceOffsetIn } from '../../schemas/meta/canonical.js';
+import { encodeCanonical, readManagedFields, splice, findSpliceOffset } from '../../schemas/meta/canonical.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import { StoredObject } from '../../schemas/meta/stored-object.js';
 import type { Version } from './version.js';
@@ -38,10 +38,10 @@ export class VersionAsks implements Asks {
 
   /** Converts an actor's reply to this version. */
   async shown(stored: StoredObject): Promise<StoredObject> {
-    const { object, resourceVersion } = StoredObject.revived(stored);
+    const { object, resourceVersion } = StoredObject.revive(stored);
     const [shown] = await this.version.shown([object]);
-    const canonical = encodeCanonical(shown!, managedFieldsIn(stored.bytes));
-    return new StoredObject(splice(canonical, spliceOffsetIn(canonical), resourceVersion), resourceVersion, shown);
+    const canonical = encodeCanonical(shown!, readManagedFields(stored.bytes));
+    return new StoredObject(splice(canonical, findSpliceOffset(canonical), resourceVersion), resourceVersion, shown);
   }
 
   async #write(parameters: AskParameters): Promise<Written> {

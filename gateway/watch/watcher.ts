@@ -3,10 +3,10 @@ import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import {
   encodeCanonical,
-  managedFieldsIn,
+  readManagedFields,
   parseCanonical,
   splice,
-  spliceOffsetIn,
+  findSpliceOffset,
 } from '../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { StoredObject } from '../../schemas/meta/stored-object.js';
@@ -32,8 +32,8 @@ function stateBefore(entry: CacheEntry, { previous }: ChangeEvent): StoredObject
   const { bytes } = previous && 'bytes' in previous ? (previous as CacheEntry) : entry;
   const { metadata, ...rest } = parseCanonical(bytes);
   const object = { ...rest, metadata: { ...metadata, labels: previous?.labels } } as KubeObject;
-  const canonical = encodeCanonical(object, managedFieldsIn(bytes));
-  return new StoredObject(splice(canonical, spliceOffsetIn(canonical), resourceVersion), resourceVersion);
+  const canonical = encodeCanonical(object, readManagedFields(bytes));
+  return new StoredObject(splice(canonical, findSpliceOffset(canonical), resourceVersion), resourceVersion);
 }
 
 export class Watcher {

@@ -1,5 +1,5 @@
 /** The inputs from which Ingresses are compiled, and the draft that collects pools and warnings. */
-import type { IngressItem } from '../../schemas/messages/edge-feeds.js';
+import type { IngressItem } from '../../schemas/messages/ingress-feeds.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { EdgeUsers } from '../proxy/edge-filters.js';

@@ -1,5 +1,5 @@
 /** Lists the Secrets that an Ingress refers to, as `namespace/name`. */
-import type { IngressItem } from '../../schemas/messages/edge-feeds.js';
+import type { IngressItem } from '../../schemas/messages/ingress-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 
 export function mentionedSecrets(key: ObjectKey, { tls = [], annotations }: IngressItem): ObjectKey[] {

@@ -1,5 +1,5 @@
 /** Determines which IngressClasses Troupe's ingress proxy serves. */
-import type { IngressClassItem } from '../../schemas/messages/edge-feeds.js';
+import type { IngressClassItem } from '../../schemas/messages/ingress-feeds.js';
 
 /**
  * Returns the class names. Includes '' if the newest default class is Troupe's, so that Ingresses without a class,

@@ -3,7 +3,7 @@
  * change constantly and are filled in separately. The plan also carries warnings, so that the routes served and the
  * events reported follow from the same decisions.
  */
-import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import { chosenEnds, type Place } from '../services/chosen-ends.js';
 import type { EdgeTable } from './edge-table.js';
@@ -36,7 +36,7 @@ export interface EdgeNote {
 export function tableOf(
   { listeners, certificates, pools }: EdgePlan,
   services: Pick<ReadonlyMap<ObjectKey, ServiceItem>, 'get'>,
-  slicesOf: (service: ObjectKey) => readonly EndsItem[],
+  slicesOf: (service: ObjectKey) => readonly EndpointSliceItem[],
   place: Place,
   keptOf: (id: string, service: ObjectKey) => EdgePool | undefined = () => undefined,
 ): EdgeTable {
@@ -50,14 +50,17 @@ export function tableOf(
 }
 
 /** A dual-stack pod has an address in each family, but must count as one endpoint. */
-function ofOneFamily(slices: readonly EndsItem[], service: ServiceItem | undefined): readonly EndsItem[] {
+function ofOneFamily(
+  slices: readonly EndpointSliceItem[],
+  service: ServiceItem | undefined,
+): readonly EndpointSliceItem[] {
   const [first] = service?.clusterIPs ?? [];
   const isFour = first ? !first.includes(':') : slices.some(({ family, ends }) => family === 'IPv4' && ends.length > 0);
   return slices.filter(({ family }) => family === (isFour ? 'IPv4' : 'IPv6'));
 }
 
 /** Terminating endpoints keep their existing clients. They get new ones only if there is no other endpoint. */
-function poolEnds(slices: readonly EndsItem[], name: string, place: Place): EdgeEnd[] {
+function poolEnds(slices: readonly EndpointSliceItem[], name: string, place: Place): EdgeEnd[] {
   const candidates = slices.flatMap(({ ports, ends }) => {
     const port = ports.find((one) => one.name === name && one.protocol === 'TCP')?.port;
     return port ? ends.flatMap((end) => end.addresses.slice(0, 1).map((address) => ({ ...end, address, port }))) : [];

@@ -1,5 +1,5 @@
 /** Chooses the endpoints of a Service that receive new connections on one node, as kube-proxy does. */
-import type { EndItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointItem } from '../../schemas/messages/service-feeds.js';
 
 /** The destination of a connection. */
 export interface End {
@@ -8,7 +8,7 @@ export interface End {
 }
 
 /** An endpoint with the conditions and hints that decide whether it is chosen. */
-export interface Candidate extends End, Pick<EndItem, 'ready' | 'serving' | 'terminating' | 'node'> {
+export interface Candidate extends End, Pick<EndpointItem, 'ready' | 'serving' | 'terminating' | 'node'> {
   readonly forZones?: readonly string[] | undefined;
   readonly forNodes?: readonly string[] | undefined;
 }

@@ -3,7 +3,7 @@
  * endpoints. Every rule driver takes this list and knows nothing about Services.
  */
 import { trimSpace } from '../../schemas/go/strings.js';
-import type { EndsItem, Protocol, ServiceItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, Protocol, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { type Candidate, type ChosenEnds, chosenEnds, type End, type Place } from './chosen-ends.js';
 
 /**
@@ -55,7 +55,7 @@ export interface ApiPlace {
 type Port = ServiceItem['ports'][number];
 
 /** Returns the frontends of one Service. `slices` are all its EndpointSlices. */
-export function frontsOf(service: ServiceItem, slices: readonly EndsItem[], place: NodePlace): Front[] {
+export function frontsOf(service: ServiceItem, slices: readonly EndpointSliceItem[], place: NodePlace): Front[] {
   const { balancerIPs = [], nodeIPs = [], externalIPs = [], sourceRanges } = service;
   // Another node's address is left to that node, where a host process may be using the port.
   const balancers = [...balancerIPs, ...nodeIPs.filter((address) => place.addresses.includes(address))];
@@ -118,7 +118,7 @@ const frontAt = (
   whenEmpty: isElsewhere ? ('drop' as const) : ('refuse' as const),
 });
 
-function chosen(slices: readonly EndsItem[], port: Port, address: string, place: NodePlace): ChosenEnds {
+function chosen(slices: readonly EndpointSliceItem[], port: Port, address: string, place: NodePlace): ChosenEnds {
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const candidates = slices.flatMap((slice) => (slice.family === family ? candidatesOf(slice, port) : []));
   // An endpoint can be in two slices while it moves, and a terminating pod's address may already belong to a new pod.
@@ -134,7 +134,7 @@ function chosen(slices: readonly EndsItem[], port: Port, address: string, place:
   return ends.isServed || place.isDnsExternal || others.length === all.length ? ends : chosenEnds(all, place);
 }
 
-function candidatesOf({ ports, ends }: EndsItem, { name, protocol }: Port): Candidate[] {
+function candidatesOf({ ports, ends }: EndpointSliceItem, { name, protocol }: Port): Candidate[] {
   const port = ports.find((one) => one.name === name && one.protocol === protocol)?.port;
   // A loopback address refers to the pod's own network namespace, so the node cannot reach it.
   const isReachable = (address: string) => !address.startsWith('127.') && address !== '::1';

@@ -2,7 +2,7 @@
  * Indexes the EndpointSlices of the endpoints feed by Service. A Service nearly always has one, so arrays are cheaper
  * than sets.
  */
-import type { EndsItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 
 const NONE: readonly string[] = [];
 
@@ -12,7 +12,7 @@ export class SlicesByService {
   readonly #serviceOf = new Map<string, string>();
 
   /** `items` returns the feed's current items, by key. */
-  constructor(private readonly items: () => ReadonlyMap<string, EndsItem>) {}
+  constructor(private readonly items: () => ReadonlyMap<string, EndpointSliceItem>) {}
 
   /**
    * Records that a slice changed or was deleted. Returns the affected Services: two if the slice moved between them.
@@ -34,7 +34,7 @@ export class SlicesByService {
     return [before, now].filter((service) => service !== undefined);
   }
 
-  of(service: string): readonly EndsItem[] {
+  of(service: string): readonly EndpointSliceItem[] {
     return this.#keysOf(service).flatMap((slice) => this.items().get(slice) ?? []);
   }
 

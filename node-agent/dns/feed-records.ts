@@ -2,7 +2,7 @@
  * Provides the cluster's DNS records from the feeds of Services and endpoints. Nothing is copied; each answer is
  * assembled on demand.
  */
-import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { SlicesByService } from '../../networking/services/slices-by-service.js';
 import type { ClusterRecords, NamedEnd, NamedPort, NamedService } from './cluster-records.js';
 
@@ -15,7 +15,7 @@ export interface FeedItems<Item> {
 
 export interface RecordFeeds {
   readonly services: FeedItems<ServiceItem>;
-  readonly ends: FeedItems<EndsItem>;
+  readonly ends: FeedItems<EndpointSliceItem>;
   readonly namespaces: FeedItems<true>;
 }
 
@@ -90,7 +90,7 @@ export class FeedRecords implements ClusterRecords {
   }
 }
 
-function endsOf({ ports, ends }: EndsItem): readonly NamedEnd[] {
+function endsOf({ ports, ends }: EndpointSliceItem): readonly NamedEnd[] {
   const numbered = ports.flatMap(({ name, protocol, port }): NamedPort[] => (port ? [{ name, protocol, port }] : []));
   return ends
     .filter(({ ready }) => ready)

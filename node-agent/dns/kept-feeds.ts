@@ -8,7 +8,7 @@ import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
-import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { dnsLimits } from './dns-limits.js';
 import type { FeedItems, RecordFeeds } from './feed-records.js';
 
@@ -20,7 +20,7 @@ export interface HeardItems<Item> extends FeedItems<Item> {
 
 interface Saved {
   readonly services: readonly (readonly [string, ServiceItem])[];
-  readonly ends: readonly (readonly [string, EndsItem])[];
+  readonly ends: readonly (readonly [string, EndpointSliceItem])[];
   readonly namespaces: readonly (readonly [string, true])[];
 }
 

@@ -7,7 +7,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
-import { endsFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 import { machineRoutes, networkInTheWay } from '../network/machine-routes.js';
@@ -81,7 +81,7 @@ export class NodeDns {
     const { clock, dataFolder, domain, upstream } = this.parts;
     const feeds = {
       services: heard.hear(serviceFeed),
-      ends: heard.hear(endsFeed),
+      ends: heard.hear(endpointSliceFeed),
       namespaces: heard.hear(namespaceFeed),
     };
     this.#kept = await KeptFeeds.open(feeds, { ...this.parts, file: recordsFile(dataFolder) });

@@ -3,12 +3,12 @@ import {
   type FeedDifference,
   type FeedName,
   type FeedSnapshot,
-  NOTHING_YET,
+  INITIAL_POSITION,
 } from '../../schemas/messages/node-link-feeds.js';
 import { FeedCopy } from './feed-copy.js';
 
 export class HeardFeed<Item> {
-  readonly #copy = new FeedCopy<Item, string>(NOTHING_YET);
+  readonly #copy = new FeedCopy<Item, string>(INITIAL_POSITION);
   /** The pages received so far of an incoming snapshot. */
   #pages = new Map<number, FeedSnapshot<Item>>();
   #isFollowed = false;

@@ -7,7 +7,7 @@ import {
   type FeedDifference,
   type FeedName,
   type FeedSnapshot,
-  NOTHING_YET,
+  INITIAL_POSITION,
 } from '../../schemas/messages/node-link-feeds.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { agentLimits } from '../agent-limits.js';
@@ -63,7 +63,8 @@ export class HeardFeeds {
    */
   get needHeartbeat(): boolean {
     return (
-      this.#heard.has(policyFeed.name) || [...this.#heard.values()].some(({ position }) => position === NOTHING_YET)
+      this.#heard.has(policyFeed.name) ||
+      [...this.#heard.values()].some(({ position }) => position === INITIAL_POSITION)
     );
   }
 

@@ -1,12 +1,12 @@
 /** Waits for a feed's first snapshot, with a timeout for control planes that do not send the feed. */
 import type { Clock } from '../../runtime/process/clock.js';
-import { NOTHING_YET } from '../../schemas/messages/node-link-feeds.js';
+import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import type { HeardFeed } from './heard-feed.js';
 
 const WAIT_MS = 3_000;
 
 export function heardOnce(heard: Pick<HeardFeed<unknown>, 'position' | 'onChange'>, clock: Clock): Promise<void> {
-  if (heard.position !== NOTHING_YET) return Promise.resolve();
+  if (heard.position !== INITIAL_POSITION) return Promise.resolve();
   return new Promise((resolve) => {
     const done = () => {
       timer.cancel();

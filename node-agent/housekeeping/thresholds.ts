@@ -4,7 +4,7 @@ import {
   quantityOfBytes,
   quantityOfMilli,
   valueOf,
-  whyNoQuantity,
+  findQuantityError,
 } from '../../schemas/meta/quantity.js';
 import type { Pressure } from '../node/pressure.js';
 
@@ -68,7 +68,7 @@ const isSignal = (name: string): name is Signal => Object.hasOwn(SIGNALS, name);
 function whyNoAmount(text: string): string | undefined {
   const [, percent] = /^(\d+(?:\.\d+)?)%$/.exec(text) ?? [];
   if (percent !== undefined) return Number(percent) <= 100 ? undefined : 'the threshold must be at most 100%';
-  return whyNoQuantity(text) ?? (valueOf(text) > 0 ? undefined : 'the threshold must be greater than 0');
+  return findQuantityError(text) ?? (valueOf(text) > 0 ? undefined : 'the threshold must be greater than 0');
 }
 
 /** Returns a threshold's absolute value for a capacity. Percentages use the kubelet's float32 precision. */

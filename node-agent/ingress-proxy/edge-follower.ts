@@ -12,10 +12,10 @@ import type { NodeEdge, TakenListener } from '../../networking/proxy/node-edge-c
 import { type EdgeSecret, edgeSecret } from '../../networking/ingress/ingress-sources.js';
 import { type ReadAuthorities, readAuthorities } from '../../networking/proxy/read-authorities.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
-import { ingressClassFeed, ingressFeed } from '../../schemas/messages/edge-feeds.js';
-import { edgeNodeFeed, isEdgeNode } from '../../schemas/messages/edge-node-feed.js';
-import { NOTHING_YET } from '../../schemas/messages/node-link-feeds.js';
-import { endsFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
+import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
+import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages/ingress-proxy-node-feed.js';
+import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
 import { servedNames } from '../../networking/proxy/served-names.js';
 import { SlicesByService } from '../../networking/services/slices-by-service.js';
@@ -77,9 +77,9 @@ export class EdgeFollower {
       ingresses: feeds.hear(ingressFeed),
       classes: feeds.hear(ingressClassFeed),
       services: feeds.hear(serviceFeed),
-      nodes: feeds.hear(edgeNodeFeed),
+      nodes: feeds.hear(ingressProxyNodeFeed),
     };
-    this.#feeds = { ...ofPlan, ends: feeds.hear(endsFeed), zones: feeds.hear(zoneFeed) };
+    this.#feeds = { ...ofPlan, ends: feeds.hear(endpointSliceFeed), zones: feeds.hear(zoneFeed) };
     const { ends } = this.#feeds;
     this.#slicesOf = new SlicesByService(() => ends.items);
     for (const key of ends.items.keys()) this.#slicesOf.note(key); // Others may hear them already.
@@ -151,7 +151,7 @@ export class EdgeFollower {
   #wake(): void {
     const { ingresses, classes, services, ends, nodes } = this.#feeds;
     // Before that, what an earlier agent has left is right.
-    const isKnown = [ingresses, classes, services, ends, nodes].every(({ position }) => position !== NOTHING_YET);
+    const isKnown = [ingresses, classes, services, ends, nodes].every(({ position }) => position !== INITIAL_POSITION);
     this.#isStale = true;
     if (!isKnown || !this.#gateways.isKnown || this.#stopped || this.#working) return;
     this.#soon ??= this.parts.clock.after(COLLECT_MS, () => {
@@ -196,7 +196,7 @@ export class EdgeFollower {
   async #planned(): Promise<EdgePlan> {
     const { services, nodes } = this.#feeds;
     const classes = servedClasses(this.#feeds.classes.items);
-    const isServing = isEdgeNode(nodes.items, this.parts.node);
+    const isServing = isIngressProxyNode(nodes.items, this.parts.node);
     const own = isServing ? [...this.#feeds.ingresses.items].filter(([, { className }]) => classes.has(className)) : [];
     const named = own.flatMap(([key, item]) => mentionedSecrets(key, item));
     const all = new Set([...named, ...(isServing ? this.#gateways.secrets : [])]);

@@ -12,7 +12,7 @@ import {
   namespaceLabelFeed,
   routeFeeds,
 } from '../../schemas/messages/gateway-feeds.js';
-import { NOTHING_YET } from '../../schemas/messages/node-link-feeds.js';
+import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 
 export class HeardGateways {
@@ -40,7 +40,7 @@ export class HeardGateways {
   }
 
   get isKnown(): boolean {
-    return this.#all.every(({ position }) => position !== NOTHING_YET);
+    return this.#all.every(({ position }) => position !== INITIAL_POSITION);
   }
 
   /** Keys of those that served Gateways name. */

@@ -3,7 +3,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { EdgeTold } from '../../networking/proxy/edge-told.js';
 import { edgeSaid, type NodeEdge, type NodeEdgeSaid } from '../../networking/proxy/node-edge-condition.js';
-import { ingressClassFeed, ingressFeed } from '../../schemas/messages/edge-feeds.js';
+import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';

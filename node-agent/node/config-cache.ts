@@ -1,6 +1,6 @@
 /** Caches the ConfigMaps and Secrets that the node's pods reference until they change. */
 import type { Clock } from '../../runtime/process/clock.js';
-import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
@@ -42,7 +42,7 @@ export class ConfigCache implements ConfigSource {
     return this.link.ask('claimedVolume', { namespace, claim, pod: { name, uid } });
   }
 
-  driverFacts({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<CsiFacts> {
+  driverFacts({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<CsiVolumeInfo> {
     return this.link.ask('driverFacts', { namespace, pod: { name, uid }, volume });
   }
 

@@ -1,6 +1,6 @@
 /** Decides which of the control plane's pod messages an agent applies, and in what order. Pure bookkeeping. */
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
-import { mergedStatus } from '../../schemas/messages/pod-status-merge.js';
+import { mergePodStatus } from '../../schemas/messages/pod-status-merge.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
@@ -97,7 +97,7 @@ export class DesiredState {
   told(uid: string, status: PodStatus): boolean {
     const pod = this.pods.get(uid);
     if (!pod) return false;
-    this.#copy.put(uid, { ...pod, status: mergedStatus(pod, status) ?? pod.status });
+    this.#copy.put(uid, { ...pod, status: mergePodStatus(pod, status) ?? pod.status });
     return true;
   }
 

@@ -1,7 +1,7 @@
 /** Handles the requests that hosts send to the agent. */
 import type { Ask } from '../../bus/bus.js';
 import { BadRequestError, ServiceUnavailableError } from '../../schemas/errors.js';
-import type { VolumeFolder } from '../../schemas/messages/node-link.js';
+import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 import type { DesiredState } from './desired-state.js';
 import type { NodeStreams } from './node-streams.js';
@@ -22,9 +22,9 @@ export async function answerOf({ method, message }: Ask, answerers: Answerers): 
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };
     case 'makeFolder':
-      return volumes.makeFolder(message as VolumeFolder).catch(refuse);
+      return volumes.makeFolder(message as VolumeDirectory).catch(refuse);
     case 'removeFolder':
-      return volumes.removeFolder(message as VolumeFolder).catch(refuse);
+      return volumes.removeFolder(message as VolumeDirectory).catch(refuse);
     case 'usage':
       return streams.usage().catch(refuse);
     default:

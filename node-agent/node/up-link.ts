@@ -6,7 +6,7 @@ import { type Bus, NoResponderError } from '../../bus/bus.js';
 import { nodeHelloSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { NodeHello, NodeUpProtocol } from '../../schemas/messages/node-link.js';
-import { ownAgent } from '../../schemas/messages/own-agent.js';
+import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import { agentLimits } from '../agent-limits.js';
 
 type Message<M extends keyof NodeUpProtocol> = Parameters<NodeUpProtocol[M]>[0];
@@ -40,7 +40,7 @@ export class UpLink {
       message,
       budgetMs,
       from: 'system' as const,
-      [ownAgent]: true,
+      [inProcessAgent]: true,
     };
     try {
       return (await this.bus.ask(this.#subject, ask)) as Answer<M>;

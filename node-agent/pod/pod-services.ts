@@ -4,7 +4,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
-import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
@@ -22,7 +22,7 @@ export interface ConfigSource {
   /** Returns the PersistentVolume of a claim that the pod mounts, or undefined while the claim is unbound. */
   volume(pod: Pod, claim: string): Promise<PersistentVolume | undefined>;
   /** Returns what a CSI driver needs to know about one of the pod's volumes, given by its name in the pod spec. */
-  driverFacts(pod: Pod, volume: string): Promise<CsiFacts>;
+  driverFacts(pod: Pod, volume: string): Promise<CsiVolumeInfo>;
   volumeGrown(pod: Pod, volume: string): Promise<void>;
   /** Returns the handler of the pod's RuntimeClass, or undefined if the class does not exist. */
   runtimeHandler(pod: Pod): Promise<string | undefined>;

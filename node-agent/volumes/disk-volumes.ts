@@ -5,7 +5,7 @@ import { mkdir, readdir, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
-import type { VolumeFolder } from '../../schemas/messages/node-link.js';
+import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
 import { agentLimits } from '../agent-limits.js';
 import type { NodePlugins } from './csi/node-plugins.js';
@@ -165,11 +165,11 @@ export class DiskVolumes implements PodVolumes {
       });
   }
 
-  makeFolder(folder: VolumeFolder): Promise<string> {
+  makeFolder(folder: VolumeDirectory): Promise<string> {
     return this.folders.make(folder);
   }
 
-  removeFolder(folder: VolumeFolder): Promise<void> {
+  removeFolder(folder: VolumeDirectory): Promise<void> {
     return this.folders.remove(folder);
   }
 

@@ -1,7 +1,7 @@
 /** The port to a machine's directories for pods: DiskVolumes on Linux, SimulatedVolumes elsewhere. All methods are repeatable. */
 import type { Readable } from 'node:stream';
-import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
-import type { VolumeFolder } from '../../schemas/messages/node-link.js';
+import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
+import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 
 /** What volumes of a pod need from the API, fetched by the agent. */
@@ -11,7 +11,7 @@ export interface VolumeSources {
   /** Of a claim; undefined while it has none. */
   volume(claim: string): Promise<PersistentVolume | undefined>;
   /** For the storage driver of a volume of the pod, by its name there. */
-  driverFacts(volume: string): Promise<CsiFacts>;
+  driverFacts(volume: string): Promise<CsiVolumeInfo>;
   /** Its file system is as large as it is. */
   volumeGrown(volume: string): Promise<void>;
   /** The pod waits, because all files of the volume are given to its group. */
@@ -52,9 +52,9 @@ export interface PodVolumes {
   /** Unmounts and deletes everything of the pod. */
   remove(podUid: string): Promise<void>;
   /** A folder that is a claim's volume, and outlives its pods: its path. Throws VolumeError. */
-  makeFolder(folder: VolumeFolder): Promise<string>;
+  makeFolder(folder: VolumeDirectory): Promise<string>;
   /** Deletes it with everything in it. Throws VolumeError. */
-  removeFolder(folder: VolumeFolder): Promise<void>;
+  removeFolder(folder: VolumeDirectory): Promise<void>;
   /** Uids that have something on disk. */
   list(): Promise<readonly string[]>;
   /** The machine's own resolv.conf content, safe to use in pods (no 127.0.0.53). */

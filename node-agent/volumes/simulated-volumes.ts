@@ -1,6 +1,6 @@
 /** PodVolumes without a disk: what a volume mentions must exist, and that is all. */
 import { SIMULATED_FOLDERS } from '../../schemas/kinds/storage/folder-volumes.js';
-import type { VolumeFolder } from '../../schemas/messages/node-link.js';
+import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { ignoresMissingSecrets } from '../containers/simulated-secrets.js';
 import { usedVolumes } from './used-volumes.js';
@@ -58,7 +58,7 @@ export class SimulatedVolumes implements PodVolumes {
     this.#files.delete(podUid);
   }
 
-  async makeFolder({ volume }: VolumeFolder): Promise<string> {
+  async makeFolder({ volume }: VolumeDirectory): Promise<string> {
     return `${SIMULATED_FOLDERS}/${volume}`;
   }
 

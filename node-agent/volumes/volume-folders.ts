@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { VolumeFolder } from '../../schemas/messages/node-link.js';
+import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { VolumeError } from './pod-volumes.js';
 
@@ -26,7 +26,7 @@ export class VolumeFolders {
   ) {}
 
   /** One that is there stays as it is, with the modes that its pods gave it. Throws VolumeError. */
-  async make(folder: VolumeFolder): Promise<string> {
+  async make(folder: VolumeDirectory): Promise<string> {
     const name = nameOf(folder);
     const [path, fresh] = [join(this.root, name), join(this.root, `.new-${name}`)];
     if (existsSync(path)) return path;
@@ -37,7 +37,7 @@ export class VolumeFolders {
   }
 
   /** It may take long. Whoever asks again meanwhile waits for the same deletion. Throws VolumeError. */
-  remove(folder: VolumeFolder): Promise<void> {
+  remove(folder: VolumeDirectory): Promise<void> {
     const name = nameOf(folder);
     const path = join(this.root, name);
     const running = this.#removals.get(path);
@@ -56,7 +56,7 @@ export class VolumeFolders {
   }
 }
 
-function nameOf({ namespace, claim, volume }: VolumeFolder): string {
+function nameOf({ namespace, claim, volume }: VolumeDirectory): string {
   for (const name of [namespace, claim, volume]) {
     if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new VolumeError(`${JSON.stringify(name)} is no name`);
   }

@@ -2,7 +2,7 @@
  * Fault injection on one host, for clusters that allow it. An operator can kill an actor, which simulates a crash, or
  * drop a shard, which simulates a lost reply from the store.
  */
-import type { Done } from '../../schemas/messages/chaos.js';
+import type { ChaosResult } from '../../schemas/messages/chaos.js';
 import { slotOf } from '../snapshots/slots.js';
 import { AdminReports, type ReportedHost } from './admin-reports.js';
 
@@ -25,7 +25,7 @@ export class AdminFaults {
    * Discards an actor's instance and in-memory state. An actor reloads from the store; a controller resyncs all its
    * objects.
    */
-  async killActor(address: string): Promise<Done> {
+  async killActor(address: string): Promise<ChaosResult> {
     const type = this.#reports.controllerShard(address);
     if (type) return this.#done(this.host.controllers.restart(type), address, 'restarted');
     const slash = address.indexOf('/');
@@ -38,14 +38,14 @@ export class AdminFaults {
   }
 
   /** Drops a shard as if a reply from the store had been lost. It serves no requests until it is claimed again. */
-  killShard(type: string, slot: number): Done {
+  killShard(type: string, slot: number): ChaosResult {
     const { shards } = this.host;
     const token = shards.token(type, slot);
     if (token) shards.markLost(type, slot, token, 'unknown');
     return this.#done(token !== undefined, `${type}#${slot}`, `dropped at epoch ${token?.epoch}`);
   }
 
-  #done(isDone: boolean, what: string, how = ''): Done {
+  #done(isDone: boolean, what: string, how = ''): ChaosResult {
     const { host } = this.host.membership;
     return { isDone, what: isDone ? `${host}: ${what} ${how}` : `${host}: ${what} is not on this host` };
   }

@@ -1,7 +1,7 @@
 /** Builds the reports that show operators what a running host is doing (schemas/messages/admin.ts). */
 import type {
   ActorReport,
-  LivingReport,
+  RunningActorReport,
   OwnedActorReport,
   ShardReport,
   TypeReport,
@@ -26,7 +26,7 @@ export class AdminReports {
   types(): TypeReport[] {
     const { actors, controllers } = this.host;
     let remaining = listedActorsMax;
-    const limited = (living: readonly LivingReport[]) => {
+    const limited = (living: readonly RunningActorReport[]) => {
       const shown = [...living].sort((a, b) => b.waiting - a.waiting).slice(0, remaining);
       remaining -= shown.length;
       return shown;
@@ -99,13 +99,13 @@ export class AdminReports {
     return counts;
   }
 
-  #activeActors(type: string, slot: number): LivingReport[] {
+  #activeActors(type: string, slot: number): RunningActorReport[] {
     return this.host.actors
       .statuses(type, slot)
       .map(({ address, pending, crashes, lastError }) => ({ address, waiting: pending, restarts: crashes, lastError }));
   }
 
-  #workers(type: string): LivingReport[] {
+  #workers(type: string): RunningActorReport[] {
     const { controllers } = this.host;
     const restarts = controllers.restarts(type);
     return controllers
@@ -161,10 +161,10 @@ export class AdminReports {
 type ShardStats = Pick<ShardReport, 'actors' | 'waiting' | 'restarts' | 'living'>;
 
 function summarizeShard(
-  living: readonly LivingReport[],
-  limited: (living: readonly LivingReport[]) => LivingReport[],
+  living: readonly RunningActorReport[],
+  limited: (living: readonly RunningActorReport[]) => RunningActorReport[],
 ): ShardStats {
-  const sum = (of: (one: LivingReport) => number) => living.reduce((total, one) => total + of(one), 0);
+  const sum = (of: (one: RunningActorReport) => number) => living.reduce((total, one) => total + of(one), 0);
   return {
     actors: living.length,
     waiting: sum(({ waiting }) => waiting),
@@ -175,7 +175,7 @@ function summarizeShard(
 
 const tokenFields = ({ storeGeneration, epoch }: OwnerToken) => ({ storeGeneration, epoch });
 
-const actorStatusFields = (living: LivingReport | undefined) => ({
+const actorStatusFields = (living: RunningActorReport | undefined) => ({
   isLiving: living !== undefined,
   waiting: living?.waiting ?? 0,
   restarts: living?.restarts ?? 0,

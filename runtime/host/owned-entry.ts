@@ -2,9 +2,15 @@
  * The state of a resource actor whose object is not in a cache of this process. It holds the stored bytes and derives
  * everything else on demand.
  */
-import { parseCanonical, splice, spliceOffsetIn } from '../../schemas/meta/canonical.js';
+import { parseCanonical, splice, findSpliceOffset } from '../../schemas/meta/canonical.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import { type KubeObject, type ObjectKey, splitKey, type Ties, tiesOf } from '../../schemas/meta/object.js';
+import {
+  type KubeObject,
+  type ObjectKey,
+  splitKey,
+  type OwnershipInfo,
+  ownershipInfoOf,
+} from '../../schemas/meta/object.js';
 import { resourceVersionOf } from '../views/cache-entry.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import { fieldsOf } from '../views/type-cache.js';
@@ -80,11 +86,11 @@ export class OwnedEntry implements CacheEntry {
   }
 
   get bytes(): Uint8Array {
-    return splice(this.#stored, spliceOffsetIn(this.#stored), this.resourceVersion);
+    return splice(this.#stored, findSpliceOffset(this.#stored), this.resourceVersion);
   }
 
-  get ties(): Ties {
-    return tiesOf(this.key, this.object.metadata);
+  get ties(): OwnershipInfo {
+    return ownershipInfoOf(this.key, this.object.metadata);
   }
 
   get object(): KubeObject {

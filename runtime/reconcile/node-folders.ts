@@ -1,7 +1,7 @@
 /** Asks node agents to create and remove the directories that back local persistent volumes. */
 import { AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
 import { nodeAskSubject } from '../../bus/subjects.js';
-import type { NodeAskProtocol, VolumeFolder } from '../../schemas/messages/node-link.js';
+import type { NodeAskProtocol, VolumeDirectory } from '../../schemas/messages/node-link.js';
 
 /** The node's agent did not respond, so the outcome is unknown. */
 export class NodeAwayError extends Error {
@@ -18,15 +18,15 @@ export class NodeFolders {
    * Returns the directory's path. Throws NodeAwayError, or StatusError if the node rejects the request. Idempotent, as
    * is `remove`.
    */
-  async make(node: string, folder: VolumeFolder): Promise<string> {
+  async make(node: string, folder: VolumeDirectory): Promise<string> {
     return String(await this.#ask(node, 'makeFolder', folder));
   }
 
-  async remove(node: string, folder: VolumeFolder): Promise<void> {
+  async remove(node: string, folder: VolumeDirectory): Promise<void> {
     await this.#ask(node, 'removeFolder', folder);
   }
 
-  async #ask(node: string, method: keyof NodeAskProtocol, message: VolumeFolder): Promise<unknown> {
+  async #ask(node: string, method: keyof NodeAskProtocol, message: VolumeDirectory): Promise<unknown> {
     const ask = { id: '', address: `node/${node}`, method, message, budgetMs: BUDGET_MS, from: 'system' as const };
     try {
       return await this.bus.ask(nodeAskSubject(node), ask);

@@ -9,7 +9,7 @@
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
 import { hosts as limits } from '../../schemas/limits.js';
-import type { Announced, HostMessage } from '../../schemas/messages/hosts.js';
+import type { HostAnnouncement, HostMessage } from '../../schemas/messages/hosts.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
@@ -35,7 +35,7 @@ export class HostMembership {
   #liveHosts: ReadonlySet<string> = new Set();
   /** By host: when its lease or its announcement was last seen. */
   readonly #seenMs = new Map<string, number>();
-  readonly #announced = new Map<string, Announced & { readonly atMs: number }>();
+  readonly #announced = new Map<string, HostAnnouncement & { readonly atMs: number }>();
   readonly #onLeaseLost: (() => void)[] = [];
   readonly #onRound: (() => void)[] = [];
   readonly #onStoreRecovered: (() => void)[] = [];

@@ -9,7 +9,7 @@
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject, raiseSubject } from '../../bus/subjects.js';
 import { hosts as limits } from '../../schemas/limits.js';
-import type { RaiseMessage } from '../../schemas/messages/changes.js';
+import type { GenerationBumpMessage } from '../../schemas/messages/changes.js';
 import type { HostMessage, ShardName } from '../../schemas/messages/hosts.js';
 import { type Clock, sleep, type Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
@@ -95,7 +95,7 @@ export class ShardClaims {
     membership.onRound(() => this.requestRound());
     this.#subscriptions.push(
       bus.subscribe(hostsSubject, (message) => this.#handleMessage(message as HostMessage)),
-      bus.subscribe(raiseSubject, (message) => this.#handleRaiseRequest(message as RaiseMessage)),
+      bus.subscribe(raiseSubject, (message) => this.#handleRaiseRequest(message as GenerationBumpMessage)),
     );
     this.requestRound();
   }
@@ -336,7 +336,7 @@ export class ShardClaims {
   }
 
   /** Handles a reader's request for a generation bump. The reader may have seen a generation that no host remembers. */
-  #handleRaiseRequest({ storeGeneration }: RaiseMessage): void {
+  #handleRaiseRequest({ storeGeneration }: GenerationBumpMessage): void {
     this.#recordGeneration(storeGeneration);
     this.raise();
   }

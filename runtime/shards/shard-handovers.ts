@@ -5,7 +5,7 @@
 import type { Bus } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
 import { hosts as limits } from '../../schemas/limits.js';
-import type { Released, ShardName, Wanted } from '../../schemas/messages/hosts.js';
+import type { ShardsReleased, ShardName, ShardsWanted } from '../../schemas/messages/hosts.js';
 import { type Clock, sleep } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { SnapshotStore } from '../snapshots/snapshot-store.js';
@@ -44,12 +44,12 @@ export class ShardHandovers {
     for (const name of this.#batch.keys()) if (!left.has(name)) this.#batch.delete(name);
     if (moving.length === 0 || membership.hostsAwaitingShards().some((host) => host < membership.host)) return;
     if (this.#batch.size === 0) this.#batch = new Map([...left].slice(0, limits.movesMax));
-    const wanted: Wanted = { kind: 'wanted', host: membership.host, shards: [...this.#batch.values()] };
+    const wanted: ShardsWanted = { kind: 'wanted', host: membership.host, shards: [...this.#batch.values()] };
     bus.publish(hostsSubject, wanted);
   }
 
   /** Handles another host's request by releasing those shards for which that host ranks first. */
-  async handleRequest({ host, shards }: Wanted): Promise<void> {
+  async handleRequest({ host, shards }: ShardsWanted): Promise<void> {
     const { membership, homes } = this.dependencies;
     if (!membership.mayAct()) return;
     const ranked = membership.eligibleHosts();
@@ -85,7 +85,7 @@ export class ShardHandovers {
       await Promise.all(
         [...Map.groupBy(due, ({ type }) => type)].map(([type, group]) => this.#releaseInStore(type, group)),
       );
-      const released: Released = { kind: 'released', host: membership.host, shards: due };
+      const released: ShardsReleased = { kind: 'released', host: membership.host, shards: due };
       bus.publish(hostsSubject, released);
     } catch (error) {
       this.dependencies.logger.warn({ error: (error as Error).message }, 'failed to release shards');

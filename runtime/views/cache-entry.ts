@@ -1,13 +1,19 @@
 /** The cache entry of an object. A process has one per object, shared by the resource actor, watches and views. */
 import {
-  type AlikeMetadata,
-  metadataIn,
+  type SharedMetadata,
+  readMetadata,
   parseCanonical,
   spliceInto,
   splicedLength,
-  spliceOffsetIn,
+  findSpliceOffset,
 } from '../../schemas/meta/canonical.js';
-import { type KubeObject, type ObjectKey, type ObjectMeta, type Ties, tiesOf } from '../../schemas/meta/object.js';
+import {
+  type KubeObject,
+  type ObjectKey,
+  type ObjectMeta,
+  type OwnershipInfo,
+  ownershipInfoOf,
+} from '../../schemas/meta/object.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { CacheEntry } from './resource-cache.js';
 import type { Slab, SlabArena } from './slab-arena.js';
@@ -108,7 +114,7 @@ export class SlabEntry implements CacheEntry {
   }
 
   /** Copies canonical bytes into the arena, inserting the resourceVersion. */
-  storeBytes(bytes: Uint8Array, arena: SlabArena, prefixLength = spliceOffsetIn(bytes)): void {
+  storeBytes(bytes: Uint8Array, arena: SlabArena, prefixLength = findSpliceOffset(bytes)): void {
     const { resourceVersion } = this;
     this.length = splicedLength(bytes, resourceVersion);
     this.slab = arena.reserve(this.length);
@@ -125,7 +131,7 @@ export class SlabEntry implements CacheEntry {
   }
 
   get #metadata(): ObjectMeta {
-    return typeof this.#object === 'object' ? this.#object.metadata : metadataIn(this.bytes);
+    return typeof this.#object === 'object' ? this.#object.metadata : readMetadata(this.bytes);
   }
 
   get resourceVersion(): string {
@@ -138,10 +144,10 @@ export class SlabEntry implements CacheEntry {
   }
 
   /** Callers retain the result, so an object without ties returns the entry itself, which costs no extra memory. */
-  get ties(): Ties {
+  get ties(): OwnershipInfo {
     if (this.#object === 'untied') return this;
     const metadata = this.#metadata;
-    return isUntied(metadata) ? this : tiesOf(this.key, metadata);
+    return isUntied(metadata) ? this : ownershipInfoOf(this.key, metadata);
   }
 
   get object(): KubeObject {
@@ -179,7 +185,7 @@ export class SlabEntry implements CacheEntry {
   }
 }
 
-export const isUntied = ({ ownerReferences, finalizers, deletionTimestamp }: AlikeMetadata): boolean =>
+export const isUntied = ({ ownerReferences, finalizers, deletionTimestamp }: SharedMetadata): boolean =>
   ownerReferences === undefined && finalizers === undefined && deletionTimestamp === undefined;
 
 export const resourceVersionOf = (storeGeneration: number, revision: number): string =>

@@ -6,7 +6,7 @@ import type { Bus, Subscription } from '../../bus/bus.js';
 import { changesSubject, headsSubject, raiseSubject } from '../../bus/subjects.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { ask as askLimits, feed as limits } from '../../schemas/limits.js';
-import type { ChangesMessage, HeadsMessage, RaiseMessage } from '../../schemas/messages/changes.js';
+import type { ChangesMessage, HeadsMessage, GenerationBumpMessage } from '../../schemas/messages/changes.js';
 import { type Clock, sleep } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
@@ -146,6 +146,6 @@ export class ChangeFeeds implements Freshness {
     this.ports.bus.publish(raiseSubject, {
       types: [type],
       storeGeneration: this.#highestGeneration(),
-    } satisfies RaiseMessage);
+    } satisfies GenerationBumpMessage);
   }
 }

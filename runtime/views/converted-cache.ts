@@ -6,7 +6,7 @@
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { freshness as limits } from '../../schemas/limits.js';
-import { encodeCanonical, managedFieldsIn, parseCanonical } from '../../schemas/meta/canonical.js';
+import { encodeCanonical, readManagedFields, parseCanonical } from '../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { StoreReads } from '../snapshots/snapshot-store.js';
 import { resourceVersionOf } from './cache-entry.js';
@@ -157,7 +157,7 @@ export class ConvertedCache {
     const objects = await this.#convert(rows.map(objectOf));
     return rows.map((row, i) => ({
       ...row,
-      bytes: objects[i] && encodeCanonical(objects[i], managedFieldsIn(row.bytes!)),
+      bytes: objects[i] && encodeCanonical(objects[i], readManagedFields(row.bytes!)),
     }));
   }
 }
@@ -174,6 +174,6 @@ function committed(
   object: KubeObject | undefined,
 ): Committed {
   const write = kind === 'deleted' ? 'delete' : kind === 'marker' ? 'marker' : 'put';
-  const bytes = object && encodeCanonical(object, entry && managedFieldsIn(entry.bytes));
+  const bytes = object && encodeCanonical(object, entry && readManagedFields(entry.bytes));
   return { kind: write, storeGeneration, revision, key: kind === 'marker' ? undefined : key, bytes, object };
 }

@@ -2,8 +2,14 @@
  * An entry that is not an object's current state: a deleted object, or a state from the change log. It is parsed on
  * demand, which is rare.
  */
-import { metadataIn, parseCanonical } from '../../schemas/meta/canonical.js';
-import { type KubeObject, type ObjectKey, splitKey, type Ties, tiesOf } from '../../schemas/meta/object.js';
+import { readMetadata, parseCanonical } from '../../schemas/meta/canonical.js';
+import {
+  type KubeObject,
+  type ObjectKey,
+  splitKey,
+  type OwnershipInfo,
+  ownershipInfoOf,
+} from '../../schemas/meta/object.js';
 import type { EntryFields } from './cache-entry.js';
 import type { CacheEntry } from './resource-cache.js';
 
@@ -36,8 +42,8 @@ export class DetachedEntry implements CacheEntry {
     return splitKey(this.key).name;
   }
 
-  get ties(): Ties {
-    return tiesOf(this.key, this.#object?.metadata ?? metadataIn(this.bytes));
+  get ties(): OwnershipInfo {
+    return ownershipInfoOf(this.key, this.#object?.metadata ?? readMetadata(this.bytes));
   }
 
   /** Frees the parsed object. It is parsed again on the next access. */

@@ -1,11 +1,11 @@
 /** Creates the cache entries of one type from committed bytes. */
 import {
-  type AlikeMetadata,
-  LikeMetadata,
+  type SharedMetadata,
+  SharedMetadataReader,
   parseCanonical,
   splice,
   spliceOffset,
-  spliceOffsetIn,
+  findSpliceOffset,
 } from '../../schemas/meta/canonical.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
@@ -46,7 +46,7 @@ export interface CommittedState {
 
 /** The parts of a loaded object that its entry needs. */
 interface Loaded {
-  readonly metadata: AlikeMetadata;
+  readonly metadata: SharedMetadata;
   readonly fields?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -63,7 +63,7 @@ export class EntryFactory {
   #namespace: string | undefined;
   readonly #labels = new StringMapInterner(labelSetsMax);
   readonly #fields = new RecentStringMapInterner();
-  readonly #metadata = new LikeMetadata();
+  readonly #metadata = new SharedMetadataReader();
 
   constructor(
     private readonly definition: KindDefinition,
@@ -136,7 +136,7 @@ export class EntryFactory {
   }
 
   #offsetIn(bytes: Uint8Array): number {
-    return this.#prefixLength ?? spliceOffsetIn(bytes);
+    return this.#prefixLength ?? findSpliceOffset(bytes);
   }
 
   /** Returns the values of an object's selectable fields. */
@@ -169,7 +169,7 @@ export class EntryFactory {
 
   #read(key: ObjectKey, bytes: Uint8Array): Loaded {
     try {
-      if (!this.#hasFields) return { metadata: this.#metadata.in(bytes) };
+      if (!this.#hasFields) return { metadata: this.#metadata.read(bytes) };
       const object = parseCanonical(bytes);
       return { metadata: object.metadata, fields: fieldsOf(this.definition, object) };
     } catch (error) {

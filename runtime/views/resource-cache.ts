@@ -3,7 +3,7 @@
  * the state of the resource actors. All of them share one entry per object, whose bytes are kept in slabs and parsed on
  * demand.
  */
-import type { KubeObject, ObjectKey, Ties } from '../../schemas/meta/object.js';
+import type { KubeObject, ObjectKey, OwnershipInfo } from '../../schemas/meta/object.js';
 import type { ChangeEvent } from './change.js';
 import type { ShownVersion } from './converted-cache.js';
 import type { Position } from './lineage.js';
@@ -26,7 +26,7 @@ export interface CacheEntry {
    */
   readonly bytes: Uint8Array;
   /** Ownership and deletion metadata, available without parsing the whole object. Immutable. */
-  readonly ties: Ties;
+  readonly ties: OwnershipInfo;
   /** The parsed object. Immutable. Only a few are cached, so do not retain it for long. */
   readonly object: KubeObject;
 }

@@ -2,7 +2,7 @@
  * A view is a controller's indexed, read-only copy of one type. It holds a projection of each object, and is updated
  * from the cache's changes.
  */
-import type { KubeObject, ObjectKey, Ties } from '../../schemas/meta/object.js';
+import type { KubeObject, ObjectKey, OwnershipInfo } from '../../schemas/meta/object.js';
 
 export interface ViewSpec<P> {
   readonly type: string;
@@ -17,7 +17,7 @@ export interface ViewSpec<P> {
    * Replaces `project` for views that need only an object's ties (its ownership and deletion metadata), which avoids
    * parsing the object.
    */
-  ofTies?(ties: Ties): P | undefined;
+  ofTies?(ties: OwnershipInfo): P | undefined;
   /** Index functions by name. Each returns the values under which an item is indexed. */
   readonly indexes?: Readonly<Record<string, (item: P) => readonly string[]>>;
 }

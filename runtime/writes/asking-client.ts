@@ -9,7 +9,7 @@ import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { ask as limits } from '../../schemas/limits.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
-import type { Account } from '../../schemas/messages/account.js';
+import type { QuotaAccounting } from '../../schemas/messages/quota-accounting.js';
 import type { Bind, Create, Delete, Evict, Patch, Replace, Written } from '../../schemas/messages/resource.js';
 import { type KubeObject, keyOfObject, type ObjectKey } from '../../schemas/meta/object.js';
 import type { StoredObject } from '../../schemas/meta/stored-object.js';
@@ -245,7 +245,7 @@ export class AskingClient extends ResourceClient {
     return this.#asks.write('pods', key, 'bind', { ...write, ...boundAs(binding) }, options);
   }
 
-  account(quota: ObjectKey, message: Account): Promise<Written> {
+  account(quota: ObjectKey, message: QuotaAccounting): Promise<Written> {
     return this.#asks.write(resourceQuota.type, quota, 'account', message, {});
   }
 

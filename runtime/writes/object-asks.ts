@@ -42,7 +42,7 @@ export class ObjectAsks {
     const ask = { type, name, method, message, from, ...this.#idOf(options) };
     const answer = (await this.parts.directory.ask(ask)) as Written;
     const written =
-      answer.stored instanceof StoredObject ? answer : { ...answer, stored: StoredObject.revived(answer.stored) };
+      answer.stored instanceof StoredObject ? answer : { ...answer, stored: StoredObject.revive(answer.stored) };
     if (this.seen && !UNWRITTEN.includes(written.result)) this.#note(this.seen, type, written);
     return written;
   }
@@ -50,7 +50,7 @@ export class ObjectAsks {
   async read(type: string, name: ObjectKey, options: AskOptions = {}): Promise<StoredObject | undefined> {
     const ask = { type, name, method: 'read', message: {}, from: this.from, ...this.#idOf(options) };
     const stored = (await this.parts.directory.ask(ask)) as StoredObject | null | undefined;
-    return stored ? StoredObject.revived(stored) : undefined;
+    return stored ? StoredObject.revive(stored) : undefined;
   }
 
   async readSeen(type: string, name: ObjectKey): Promise<SeenObject | undefined> {

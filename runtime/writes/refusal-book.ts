@@ -3,11 +3,11 @@
  * and the number of rows is bounded.
  */
 import { accessReport as limits } from '../../schemas/limits.js';
-import type { AccessReport, ReportedRefusal } from '../../schemas/messages/access-report.js';
+import type { AccessReport, ReportedDenial } from '../../schemas/messages/access-report.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { Clock, Timer } from '../process/clock.js';
 
-export type Refused = Pick<ReportedRefusal, 'who' | 'what' | 'why'>;
+export type Refused = Pick<ReportedDenial, 'who' | 'what' | 'why'>;
 
 export class RefusalBook {
   readonly #rows = new Map<string, { refused: Refused; count: number; lastMs: number }>();

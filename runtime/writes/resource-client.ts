@@ -9,7 +9,7 @@ import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import type { AskParameters } from '../actor/bus-directory.js';
 import type { StoredObject } from '../../schemas/meta/stored-object.js';
 import type { ResourceCache } from '../views/resource-cache.js';
-import type { Account } from '../../schemas/messages/account.js';
+import type { QuotaAccounting } from '../../schemas/messages/quota-accounting.js';
 import type { Bind, Create, Delete, Evict, Patch, Replace, Written } from '../../schemas/messages/resource.js';
 
 /** The identity that makes a write. */
@@ -95,7 +95,7 @@ export abstract class ResourceClient {
    */
   abstract evictWithinBudgets(key: ObjectKey, message: Evict, eviction?: KubeObject): Promise<Written>;
   /** Charges a quota or corrects its usage. Skips admission. */
-  abstract account(quota: ObjectKey, message: Account): Promise<Written>;
+  abstract account(quota: ObjectKey, message: QuotaAccounting): Promise<Written>;
   /** Runs admission for a request that is not stored. Returns the object as the plugins mutated it. */
   abstract admit(write: UnstoredWrite): Promise<KubeObject>;
   /** A fenced read: undefined means that the object does not exist, not that a cache is behind. */

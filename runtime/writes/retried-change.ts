@@ -1,5 +1,5 @@
 /** Read-modify-write that retries with the latest object after a conflict. */
-import { type About, NotFoundError, StatusError } from '../../schemas/errors.js';
+import { type ErrorSubject, NotFoundError, StatusError } from '../../schemas/errors.js';
 import { ask as limits } from '../../schemas/limits.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -9,7 +9,7 @@ export interface ChangedObject {
   readonly cached: KubeObject | undefined;
   /** A fenced read. */
   readonly read: () => Promise<KubeObject | undefined>;
-  readonly about: About;
+  readonly about: ErrorSubject;
   readonly uid: string;
 }
 

@@ -5,12 +5,12 @@
  * The write is conditional on the resourceVersion that the plugins saw. If the object has changed, all stages run
  * again.
  */
-import { type About, ConflictError, NotFoundError, StatusError } from '../../schemas/errors.js';
+import { type ErrorSubject, ConflictError, NotFoundError, StatusError } from '../../schemas/errors.js';
 import { scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { ask as limits } from '../../schemas/limits.js';
 import type { Create, Delete, Evict, Allocation, Written } from '../../schemas/messages/resource.js';
-import { managedFieldsIn } from '../../schemas/meta/canonical.js';
+import { readManagedFields } from '../../schemas/meta/canonical.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import { type KubeObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import type { SeenObject } from '../host/resource-host.js';
@@ -167,7 +167,7 @@ function shownAs(
 ): KubeObject {
   if (write.subresource === 'scale') return scaleOfKind(object, write.definition);
   if (!showsManagers(write, lookers)) return object;
-  return withManagers(object, managers ?? (stored ? managedFieldsIn(stored.bytes) : ''));
+  return withManagers(object, managers ?? (stored ? readManagedFields(stored.bytes) : ''));
 }
 
 /** Copies the object of a create, because the rules modify it in place. */
@@ -195,6 +195,6 @@ function ofVersion<W extends Change | Removal>(write: W, seen: SeenObject): W {
   return { ...write, message: { ...write.message, preconditions: { ...preconditions, resourceVersion } } };
 }
 
-export function aboutKey({ group, plural }: KindDefinition, key: ObjectKey): About {
+export function aboutKey({ group, plural }: KindDefinition, key: ObjectKey): ErrorSubject {
   return { group, resource: plural, name: splitKey(key).name };
 }

@@ -7,7 +7,7 @@ import type { Declared } from '../cel/types/declared.js';
 import type { CelType } from '../cel/types/type.js';
 import { jsonOf } from '../cel/values/json-of.js';
 import { plainValue } from '../cel/values/plain.js';
-import { compiledFor } from '../kinds/admission/admission-expression.js';
+import { compileTyped } from '../kinds/admission/admission-expression.js';
 import { duplicate, invalid, required } from '../meta/field-errors.js';
 import type { FieldReader } from '../encoding/yaml/field-reader.js';
 
@@ -31,20 +31,20 @@ export function readExpression(
   results: readonly CelType[] = [],
 ): AccessExpression | undefined {
   if (text.trim() === '') return reader.refuse(required(path));
-  const compiled = compiledFor(text, variables, results);
+  const compiled = compileTyped(text, variables, results);
   if ('expression' in compiled) return { text, compiled: compiled.expression };
   reader.refuse(invalid(path, text, compiled.error));
   return undefined;
 }
 
 /** Reports each non-empty text that repeats an earlier one. */
-export function refuseTwins(reader: FieldReader, texts: readonly string[], path: (index: number) => string): void {
+export function rejectDuplicates(reader: FieldReader, texts: readonly string[], path: (index: number) => string): void {
   for (const [i, text] of texts.entries())
     if (text !== '' && texts.indexOf(text) < i) reader.refuse(duplicate(path(i), text));
 }
 
 /** Evaluates the expression and returns the result as JSON. Throws an Error if evaluation fails. */
-export function answerOf({ text, compiled }: AccessExpression, about: unknown): unknown {
+export function evaluateAccessExpression({ text, compiled }: AccessExpression, about: unknown): unknown {
   const answer = compiled.evaluate([plainValue(about)], COST_MAX);
   if ('failure' in answer) throw new Error(`expression '${text}' resulted in error: ${answer.failure}`);
   return jsonOf(answer.value);

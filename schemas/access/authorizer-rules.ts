@@ -4,18 +4,18 @@
  */
 import type { AccessExpression } from './access-expression.js';
 
-export const plainAuthorizers = ['AlwaysAllow', 'AlwaysDeny', 'Node', 'RBAC'] as const;
+export const builtInAuthorizers = ['AlwaysAllow', 'AlwaysDeny', 'Node', 'RBAC'] as const;
 
 export interface WebhookAuthorizerRules {
   readonly type: 'Webhook';
   readonly name: string;
   /** How long an "allowed" response is cached; 0 disables caching. */
   readonly allowedMs: number;
-  readonly refusedMs: number;
+  readonly deniedMs: number;
   readonly timeoutMs: number;
   readonly reviewVersion: 'v1' | 'v1beta1';
   /** Whether a failed call denies the request. Otherwise the next authorizer is consulted. */
-  readonly refusesOnError: boolean;
+  readonly deniesOnError: boolean;
   /** Absolute path of the kubeconfig with the webhook's address and the credentials of both sides. */
   readonly kubeconfig: string;
   /** The webhook is called only if all conditions match. */
@@ -24,4 +24,4 @@ export interface WebhookAuthorizerRules {
 
 export type AuthorizerRules =
   | WebhookAuthorizerRules
-  | { readonly type: (typeof plainAuthorizers)[number]; readonly name: string };
+  | { readonly type: (typeof builtInAuthorizers)[number]; readonly name: string };

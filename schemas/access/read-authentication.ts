@@ -31,7 +31,7 @@ interface AuthenticationRules {
  * `document` is parsed YAML or JSON. `own` lists the cluster's own issuers, which an external issuer must not claim to
  * be. Throws an AuthenticationError that lists all problems.
  */
-export function authenticationConfiguration(document: unknown, own: readonly string[]): AuthenticationRules {
+export function parseAuthenticationConfiguration(document: unknown, own: readonly string[]): AuthenticationRules {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'jwt', 'anonymous']);
   if (!VERSIONS.includes(fields['apiVersion']) || fields['kind'] !== 'AuthenticationConfiguration')
@@ -90,7 +90,7 @@ function readIssuer(
   const identity = {
     url,
     discoveryUrl: readDiscoveryUrl(reader, issuer, at, url),
-    caPem: readAuthority(reader, issuer['certificateAuthority'], child(at, 'certificateAuthority')),
+    caPem: readCaPem(reader, issuer['certificateAuthority'], child(at, 'certificateAuthority')),
     audiences: readAudiences(reader, issuer, at),
   };
   const userRules = readUserRules(reader, fields['userValidationRules'], child(path, 'userValidationRules'));
@@ -122,7 +122,7 @@ function readDiscoveryUrl(reader: FieldReader, issuer: Fields, path: string, url
   return discovery;
 }
 
-function readAuthority(reader: FieldReader, value: unknown, path: string): string | undefined {
+function readCaPem(reader: FieldReader, value: unknown, path: string): string | undefined {
   const pem = reader.text(value, path);
   if (pem === '') return undefined;
   try {

@@ -5,8 +5,8 @@ import { declared } from '../kinds/admission/admission-variables.js';
 import { duplicate, invalid, notSupported, required, tooMany } from '../meta/field-errors.js';
 import { dns1123Subdomain } from '../meta/names.js';
 import { child, type Fields, FieldReader } from '../encoding/yaml/field-reader.js';
-import { type AccessExpression, readExpression, refuseTwins } from './access-expression.js';
-import { type AuthorizerRules, plainAuthorizers, type WebhookAuthorizerRules } from './authorizer-rules.js';
+import { type AccessExpression, readExpression, rejectDuplicates } from './access-expression.js';
+import { type AuthorizerRules, builtInAuthorizers, type WebhookAuthorizerRules } from './authorizer-rules.js';
 
 const VERSIONS: readonly unknown[] = ['v1', 'v1beta1', 'v1alpha1'].map((one) => `apiserver.config.k8s.io/${one}`);
 const CONDITIONS_MAX = 64;
@@ -43,7 +43,7 @@ class AuthorizationError extends Error {
 }
 
 /** `document` is parsed YAML or JSON. Throws an AuthorizationError that lists all problems. */
-export function authorizationConfiguration(document: unknown): readonly AuthorizerRules[] {
+export function parseAuthorizationConfiguration(document: unknown): readonly AuthorizerRules[] {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'authorizers']);
   if (!VERSIONS.includes(fields['apiVersion']) || fields['kind'] !== 'AuthorizationConfiguration')
@@ -53,7 +53,7 @@ export function authorizationConfiguration(document: unknown): readonly Authoriz
   const listed = reader.list(fields['authorizers'], 'authorizers');
   if (listed.length === 0) reader.refuse(required('authorizers', 'at least one authorization mode must be defined'));
   const rules = listed.flatMap((one, i) => readAuthorizer(reader, one, `authorizers[${i}]`) ?? []);
-  refuseTwins(
+  rejectDuplicates(
     reader,
     rules.map(({ name }) => name),
     (i) => `authorizers[${i}].name`,
@@ -78,10 +78,10 @@ function readAuthorizer(reader: FieldReader, value: unknown, path: string): Auth
     if (fields['webhook']) return readWebhook(reader, reader.fields(fields['webhook'], at, WEBHOOK_FIELDS), at, name);
     return reader.refuse(required(at, 'required when type=Webhook'));
   }
-  const type = plainAuthorizers.find((one) => one === text);
+  const type = builtInAuthorizers.find((one) => one === text);
   if (fields['webhook']) reader.refuse(invalid(at, 'non-null', 'may only be specified when type=Webhook'));
   if (type) return { type, name };
-  const types = [...plainAuthorizers, 'Webhook'].toSorted();
+  const types = [...builtInAuthorizers, 'Webhook'].toSorted();
   return reader.refuse(text ? notSupported(child(path, 'type'), text, types) : required(child(path, 'type')));
 }
 
@@ -90,7 +90,7 @@ function readWebhook(reader: FieldReader, fields: Fields, path: string, name: st
   if (timeoutMs === undefined) reader.refuse(required(child(path, 'timeout')));
   else if (timeoutMs <= 0 || timeoutMs > TIMEOUT_MS_MAX)
     reader.refuse(invalid(child(path, 'timeout'), fields['timeout'], 'must be > 0s and <= 30s'));
-  const kept = (cache: string, ttl: string, otherwiseMs: number) => {
+  const readTtl = (cache: string, ttl: string, otherwiseMs: number) => {
     const ms = readDuration(reader, fields, path, ttl) || otherwiseMs;
     if (ms < 0) reader.refuse(invalid(child(path, ttl), fields[ttl], 'must be > 0s'));
     return reader.flag(fields[cache], child(path, cache), true) ? ms : 0;
@@ -99,11 +99,11 @@ function readWebhook(reader: FieldReader, fields: Fields, path: string, name: st
   return {
     type: 'Webhook',
     name,
-    allowedMs: kept('cacheAuthorizedRequests', 'authorizedTTL', 300_000),
-    refusedMs: kept('cacheUnauthorizedRequests', 'unauthorizedTTL', 30_000),
+    allowedMs: readTtl('cacheAuthorizedRequests', 'authorizedTTL', 300_000),
+    deniedMs: readTtl('cacheUnauthorizedRequests', 'unauthorizedTTL', 30_000),
     timeoutMs: timeoutMs ?? 0,
     reviewVersion: readChoice(reader, fields, path, 'subjectAccessReviewVersion', ['v1', 'v1beta1']) ?? 'v1',
-    refusesOnError: readChoice(reader, fields, path, 'failurePolicy', ['NoOpinion', 'Deny']) === 'Deny',
+    deniesOnError: readChoice(reader, fields, path, 'failurePolicy', ['NoOpinion', 'Deny']) === 'Deny',
     kubeconfig: readConnection(reader, fields['connectionInfo'], child(path, 'connectionInfo')),
     conditions,
   };
@@ -151,7 +151,7 @@ function readConditions(reader: FieldReader, fields: Fields, path: string): read
     const where = `${at}[${i}].expression`;
     return readExpression(reader, reader.text(condition['expression'], where), where, VARIABLES, [BOOL]) ?? [];
   });
-  refuseTwins(
+  rejectDuplicates(
     reader,
     conditions.map(({ text }) => text),
     (i) => `${at}[${i}].expression`,

@@ -5,7 +5,7 @@ import { BOOL, DYN, listOf, mapOf, objectType, STRING } from '../cel/types/type.
 import { declared } from '../kinds/admission/admission-variables.js';
 import { invalid, required } from '../meta/field-errors.js';
 import { child, type FieldReader } from '../encoding/yaml/field-reader.js';
-import { type AccessExpression, readExpression, refuseTwins } from './access-expression.js';
+import { type AccessExpression, readExpression, rejectDuplicates } from './access-expression.js';
 import type { ClaimMapping, TokenIssuerRules, TokenRule } from './token-issuer.js';
 
 const CLAIMS = new Map([['claims', declared(mapOf(STRING, DYN))]]);
@@ -40,7 +40,7 @@ export function readClaimRules(reader: FieldReader, value: unknown, path: string
     return rule;
   });
   for (const name of ['claim', 'expression'] as const)
-    refuseTwins(
+    rejectDuplicates(
       reader,
       rules.map((rule) => rule[name]),
       (i) => `${path}[${i}].${name}`,
@@ -56,7 +56,7 @@ export function readUserRules(reader: FieldReader, value: unknown, path: string)
     const expression = readExpression(reader, text, child(at, 'expression'), USER, [BOOL]);
     return expression ? { expression, message: reader.text(fields['message'], child(at, 'message')) } : [];
   });
-  refuseTwins(
+  rejectDuplicates(
     reader,
     rules.map(({ expression }) => expression.text),
     (i) => `${path}[${i}].expression`,
@@ -114,7 +114,7 @@ function readExtra(reader: FieldReader, value: unknown, path: string): Mappings[
     const expression = readExpression(reader, text, child(at, 'valueExpression'), CLAIMS);
     return expression ? { key, value: expression } : [];
   });
-  refuseTwins(
+  rejectDuplicates(
     reader,
     extra.map(({ key }) => key),
     (i) => `${path}[${i}].key`,
@@ -141,14 +141,14 @@ function checkEmail(
   others: readonly AccessExpression[],
   path: string,
 ): void {
-  if (!('expression' in username) || !reads(username.expression, 'email')) return;
-  if ([username.expression, ...others].some((one) => reads(one, 'email_verified'))) return;
+  if (!('expression' in username) || !readsClaim(username.expression, 'email')) return;
+  if ([username.expression, ...others].some((one) => readsClaim(one, 'email_verified'))) return;
   const why =
     'claims.email_verified must be used in claimMappings.username.expression or claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when claims.email is used in claimMappings.username.expression';
   reader.refuse(invalid(path, username.expression.text, why));
 }
 
-function reads({ text }: AccessExpression, claim: string): boolean {
+function readsClaim({ text }: AccessExpression, claim: string): boolean {
   const parsed = parse(text);
   let isRead = false;
   if ('expression' in parsed)

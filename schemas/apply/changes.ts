@@ -111,7 +111,7 @@ function compareField(name: string, before: unknown, after: unknown, schema: Val
   const is = fieldIn(after, name);
   if (was === is) return undefined;
   const field = schema.fieldOf(name) ?? ATOMIC;
-  if (!field.isAlwaysThere) return compare(was, is, field);
+  if (!field.isAlwaysPresent) return compare(was, is, field);
   return compare(was ?? unset(before, is), is ?? unset(after, was), field);
 }
 

@@ -35,7 +35,7 @@ class AuditPolicyError extends Error {
 }
 
 /** `document` is parsed YAML or JSON. Throws an AuditPolicyError that lists all problems. */
-export function auditPolicy(document: unknown): AuditPolicy {
+export function parseAuditPolicy(document: unknown): AuditPolicy {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', POLICY_FIELDS);
   const { apiVersion, kind } = fields;
@@ -43,54 +43,54 @@ export function auditPolicy(document: unknown): AuditPolicy {
     throw new AuditPolicyError(
       `not an audit policy: the file must have "apiVersion: ${API_VERSION}" and "kind: Policy"`,
     );
-  const everywhere = {
-    omitStages: stagesIn(reader, fields['omitStages'], 'omitStages'),
+  const policyDefaults = {
+    omitStages: readStages(reader, fields['omitStages'], 'omitStages'),
     omitManagedFields: reader.flag(fields['omitManagedFields'], 'omitManagedFields'),
   };
   const listed = reader.list(fields['rules'], 'rules');
-  const rules = listed.map((rule, i) => ruleIn(reader, rule, `rules[${i}]`, everywhere));
+  const rules = listed.map((rule, i) => readRule(reader, rule, `rules[${i}]`, policyDefaults));
   if (listed.length === 0) reader.say('rules: Required value: a policy without rules would log nothing');
   if (reader.problems.length > 0) throw new AuditPolicyError(reader.problems.join('\n'));
   return rules;
 }
 
-function ruleIn(
+function readRule(
   reader: FieldReader,
   value: unknown,
   path: string,
-  everywhere: Pick<AuditRule, 'omitStages' | 'omitManagedFields'>,
+  policyDefaults: Pick<AuditRule, 'omitStages' | 'omitManagedFields'>,
 ): AuditRule {
   const fields = reader.fields(value, path, RULE_FIELDS);
   const texts = (name: string) => reader.texts(fields[name], child(path, name));
-  const stages = stagesIn(reader, fields['omitStages'], child(path, 'omitStages'));
+  const stages = readStages(reader, fields['omitStages'], child(path, 'omitStages'));
   const at = child(path, 'resources');
   const rule = {
-    level: levelIn(reader, fields['level'], child(path, 'level')),
+    level: readLevel(reader, fields['level'], child(path, 'level')),
     users: texts('users'),
     userGroups: texts('userGroups'),
     verbs: texts('verbs'),
-    resources: reader.list(fields['resources'], at).map((one, i) => resourcesIn(reader, one, `${at}[${i}]`)),
+    resources: reader.list(fields['resources'], at).map((one, i) => readResources(reader, one, `${at}[${i}]`)),
     namespaces: texts('namespaces'),
     nonResourceURLs: texts('nonResourceURLs'),
-    omitStages: [...new Set([...everywhere.omitStages, ...stages])],
+    omitStages: [...new Set([...policyDefaults.omitStages, ...stages])],
     omitManagedFields: reader.flag(
       fields['omitManagedFields'],
       child(path, 'omitManagedFields'),
-      everywhere.omitManagedFields,
+      policyDefaults.omitManagedFields,
     ),
   };
   checkPaths(reader, rule, child(path, 'nonResourceURLs'));
   return rule;
 }
 
-function levelIn(reader: FieldReader, value: unknown, path: string): AuditLevel {
+function readLevel(reader: FieldReader, value: unknown, path: string): AuditLevel {
   const text = reader.text(value, path);
   const level = auditLevels.find((one) => one === text);
   if (!level) reader.refuse(text === '' ? required(path) : notSupported(path, text, auditLevels));
   return level ?? 'None';
 }
 
-function stagesIn(reader: FieldReader, value: unknown, path: string): readonly AuditStage[] {
+function readStages(reader: FieldReader, value: unknown, path: string): readonly AuditStage[] {
   return reader.texts(value, path).flatMap((text, i) => {
     const stage = auditStages.find((one) => one === text);
     if (!stage) reader.refuse(invalid(`${path}[${i}]`, text, `allowed stages are ${auditStages.join(',')}`));
@@ -98,7 +98,7 @@ function stagesIn(reader: FieldReader, value: unknown, path: string): readonly A
   });
 }
 
-function resourcesIn(reader: FieldReader, value: unknown, path: string): AuditedResources {
+function readResources(reader: FieldReader, value: unknown, path: string): AuditedResources {
   const fields = reader.fields(value, path, ['group', 'resources', 'resourceNames']);
   const group = reader.text(fields['group'], child(path, 'group'));
   const resources = reader.texts(fields['resources'], child(path, 'resources'));

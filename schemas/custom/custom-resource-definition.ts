@@ -1,4 +1,6 @@
-/** apiextensions.k8s.io/v1 CustomResourceDefinition. What it makes of objects is in ../custom. */
+/**
+ * apiextensions.k8s.io/v1 CustomResourceDefinition. The handling of custom resources themselves is in schemas/custom.
+ */
 import type { CustomResourceDefinition } from './definition.js';
 import { changedDefinitionErrors, newDefinitionErrors } from './definition-rules.js';
 import { doomedDefinition } from './terminating.js';
@@ -13,12 +15,12 @@ interface Versioned {
   readonly spec?: { readonly versions?: readonly { readonly name?: string; readonly storage?: boolean }[] };
 }
 
-/** Also before there are defaults. */
+/** Works before defaults are applied, too. */
 function storageVersionOf({ spec }: Versioned): string | undefined {
   return spec?.versions?.find(({ storage }) => storage)?.name;
 }
 
-/** With the version that is stored now among those that ever were. */
+/** Returns the stored versions with the current storage version added. */
 function storedVersions(definition: Versioned, before: readonly string[] = []): readonly string[] {
   const stored = storageVersionOf(definition);
   return stored === undefined || before.includes(stored) ? before : [...before, stored];

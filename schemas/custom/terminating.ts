@@ -1,5 +1,5 @@
 /** Deletion of a CRD: its custom resources are deleted first. */
-import { type About, ForbiddenError } from '../errors.js';
+import { type ErrorSubject, ForbiddenError } from '../errors.js';
 import { setCondition } from '../meta/conditions.js';
 import type { KubeObject } from '../meta/object.js';
 
@@ -25,6 +25,6 @@ export function doomedDefinition(definition: KubeObject, now: string): KubeObjec
 }
 
 /** The error for creating a custom resource whose CRD is being deleted. */
-export function definitionTerminating(about: About): ForbiddenError {
+export function definitionTerminating(about: ErrorSubject): ForbiddenError {
   return new ForbiddenError(about, 'create not allowed while custom resource definition is terminating');
 }

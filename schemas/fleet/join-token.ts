@@ -32,22 +32,22 @@ export class JoinTokenError extends Error {
   override readonly name = 'JoinTokenError';
 }
 
-export function joinTokenText(token: JoinToken): string {
+export function encodeJoinToken(token: JoinToken): string {
   const { isControl, isReplacing, id, secret, authority, untilMs, places } = token;
   const head = Buffer.alloc(5);
   head.writeUInt8((isControl ? CONTROL : 0) | (isReplacing ? REPLACING : 0));
   head.writeUInt32BE(Math.floor(untilMs / 1000), 1);
   const secrets = [id, secret, authority].map((text) => Buffer.from(text, 'hex'));
   const body = Buffer.concat([head, ...secrets, Buffer.from(places.join(','))]);
-  return PREFIX + Buffer.concat([body, sumOf(body)]).toString('base64url');
+  return PREFIX + Buffer.concat([body, checksumOf(body)]).toString('base64url');
 }
 
 /** Throws JoinTokenError if the text is not a token, or is truncated or corrupted. */
-export function joinTokenIn(text: string): JoinToken {
+export function parseJoinToken(text: string): JoinToken {
   if (!text.startsWith(PREFIX)) throw new JoinTokenError(`invalid join token: a token starts with ${PREFIX}`);
   const bytes = Buffer.from(text.slice(PREFIX.length), 'base64url');
   const body = bytes.subarray(0, -SUM_BYTES);
-  if (body.length <= FIXED_BYTES || !sumOf(body).equals(bytes.subarray(-SUM_BYTES)))
+  if (body.length <= FIXED_BYTES || !checksumOf(body).equals(bytes.subarray(-SUM_BYTES)))
     throw new JoinTokenError('the join token is incomplete or corrupted: copy the whole token, including `troupe1.`');
   const hex = (start: number, end: number) => body.subarray(start, end).toString('hex');
   return {
@@ -62,7 +62,7 @@ export function joinTokenIn(text: string): JoinToken {
 }
 
 /** Detects copy-and-paste errors. It is not a security measure. */
-function sumOf(body: Uint8Array): Buffer {
+function checksumOf(body: Uint8Array): Buffer {
   const sum = Buffer.alloc(SUM_BYTES);
   sum.writeUInt32BE(crc32(body));
   return sum;

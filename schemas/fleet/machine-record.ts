@@ -40,7 +40,7 @@ export const nodesOf = ({ name, simulated }: MachineRecord): readonly string[] =
 export type MachineRole = 'agent' | 'host' | 'gateway' | 'operator';
 
 export const FLEET_LABEL = 'fleet.troupe.dev/record';
-export const RECORDS_PLACE = '/api/v1/namespaces/kube-system/secrets';
+export const RECORDS_PATH = '/api/v1/namespaces/kube-system/secrets';
 /** The name of the Secret that holds a machine's record. */
 export const machineSecretName = (machine: string): string => `machine.${machine}`;
 export const tokenSecretName = (id: string): string => `join-token.${id}`;
@@ -56,7 +56,7 @@ const isHash = (hash: unknown): boolean => typeof hash === 'string' && /^[0-9a-f
  * Validates every field, because records come from untrusted clients and are written into the servers' configuration
  * files.
  */
-export function isRecord(value: MachineRecord): boolean {
+export function isMachineRecord(value: MachineRecord): boolean {
   const { name, address, since, simulated = 1, settings = {}, keys } = value;
   const roles = Object.entries(keys ?? {});
   return (

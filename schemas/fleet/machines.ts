@@ -5,7 +5,7 @@
  */
 
 /** A control-plane node, which runs Redis, NATS, a host and a gateway. */
-export interface ControlMachine {
+export interface ControlPlaneNode {
   readonly name: string;
   /** The IP address at which other machines reach it. */
   readonly address: string;
@@ -18,7 +18,7 @@ export interface ControlMachine {
 }
 
 /** A virtual IP, which moves between the control-plane nodes of one network segment. */
-export interface SharedAddress {
+export interface VirtualIp {
   readonly address: string;
   /** The network interface on this machine, such as `eth0`. */
   readonly interface: string;
@@ -51,13 +51,13 @@ export interface Fleet {
    * This machine is either in the list or a worker node. With a single control-plane node, neither etcd nor a failover
    * manager runs.
    */
-  readonly controlMachines: readonly ControlMachine[];
+  readonly controlMachines: readonly ControlPlaneNode[];
   readonly ports: FleetPorts;
   /** The data directory. Each process has its own subdirectory. */
   readonly data: string;
   /** The virtual IP of the Redis primary. If absent, clients use the address of the only control-plane node. */
-  readonly storeAddress?: SharedAddress;
-  readonly apiAddress?: SharedAddress;
+  readonly storeAddress?: VirtualIp;
+  readonly apiAddress?: VirtualIp;
   /** Validity period of certificates; one year if absent. */
   readonly certificateYears?: number | undefined;
   /**
@@ -79,7 +79,7 @@ export interface Fleet {
 export const FLEET_FILE = '/etc/troupe/fleet.json';
 
 /** Paths relative to the fleet file's directory, readable only by root. A worker node has only the CA certificate. */
-export const secretsBeside = {
+export const fleetSecretFiles = {
   /** The CA for NATS, Redis and the failover managers. It is separate from the CA of the Kubernetes API. */
   ca: 'tls/ca.crt',
   caKey: 'tls/ca.key',
@@ -100,19 +100,19 @@ export class FleetFileError extends Error {
 }
 
 /** Parses the contents of the fleet file. Throws FleetFileError. */
-export function fleetIn(text: string): Fleet {
-  const fleet = parsed(text);
+export function parseFleetFile(text: string): Fleet {
+  const fleet = parseJson(text);
   if (fleet.format !== 1)
     throw new FleetFileError(
       'unsupported format: the file was written by a newer version of Troupe, or not by `troupe init`',
     );
   const { cluster, clusterId, machine, data, controlMachines, ports } = fleet;
-  const isWhole =
+  const isComplete =
     [cluster, clusterId, machine, data].every((name) => typeof name === 'string' && name !== '') &&
     Array.isArray(controlMachines) &&
     controlMachines.length > 0 &&
     typeof ports === 'object';
-  if (!isWhole)
+  if (!isComplete)
     throw new FleetFileError(
       'required fields are missing: cluster, clusterId, machine, data, ports or controlMachines',
     );
@@ -120,36 +120,36 @@ export function fleetIn(text: string): Fleet {
 }
 
 /** Three nodes keep a quorum when one fails. A fourth would not tolerate more failures. */
-export const CONTROL_MACHINES_MAX = 3;
+export const CONTROL_PLANE_NODES_MAX = 3;
 
 /**
  * Whether failover managers run. If so, the store has its virtual IP, and so does the API if the file specifies one.
  */
-export const hasKeepers = ({ controlMachines, storeAddress }: Fleet): boolean =>
-  storeAddress !== undefined && controlMachines.length === CONTROL_MACHINES_MAX;
+export const hasFailoverManagers = ({ controlMachines, storeAddress }: Fleet): boolean =>
+  storeAddress !== undefined && controlMachines.length === CONTROL_PLANE_NODES_MAX;
 
 /**
  * Whether this control-plane node runs a gateway. A leaving node does not, if the others take over the API's virtual
  * IP.
  */
 export const servesApi = (fleet: Fleet): boolean =>
-  !(hasKeepers(fleet) && fleet.apiAddress !== undefined && ownControl(fleet)?.isLeaving === true);
+  !(hasFailoverManagers(fleet) && fleet.apiAddress !== undefined && localControlPlaneNode(fleet)?.isLeaving === true);
 
 /** Returns the address of the Redis primary. */
 export const storeHost = (fleet: Fleet): string =>
-  (hasKeepers(fleet) ? fleet.storeAddress : fleet.controlMachines[0])!.address;
+  (hasFailoverManagers(fleet) ? fleet.storeAddress : fleet.controlMachines[0])!.address;
 
 /** Returns this machine's entry among the control-plane nodes, or undefined on a worker node. */
-export const ownControl = ({ machine, controlMachines }: Fleet): ControlMachine | undefined =>
+export const localControlPlaneNode = ({ machine, controlMachines }: Fleet): ControlPlaneNode | undefined =>
   controlMachines.find(({ name }) => name === machine);
 
 /** Compares more than the name, because `troupe machines replace` allows a name to be reused. */
-export const isSameMachine = (one: ControlMachine, other: Partial<ControlMachine>): boolean =>
+export const isSameMachine = (one: ControlPlaneNode, other: Partial<ControlPlaneNode>): boolean =>
   one.name === other.name &&
   one.address === other.address &&
   (one.since === undefined || other.since === undefined || one.since === other.since);
 
-function parsed(text: string): Fleet {
+function parseJson(text: string): Fleet {
   try {
     return JSON.parse(text) ?? {};
   } catch (error) {

@@ -14,16 +14,16 @@ export function scaleOfKind(object: KubeObject, definition: KindDefinition): Kub
   const paths = pathsOf(definition);
   if (!paths) return scaleOf(object);
   const { specReplicasPath, statusReplicasPath, labelSelectorPath } = paths;
-  const replicas = found(object, specReplicasPath);
+  const replicas = valueAtPath(object, specReplicasPath);
   if (replicas === undefined)
     throw new InternalError(`the spec replicas field ${JSON.stringify(specReplicasPath)} does not exist`);
-  const selector = labelSelectorPath && found(object, labelSelectorPath);
+  const selector = labelSelectorPath && valueAtPath(object, labelSelectorPath);
   return {
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
     metadata: scaleMetadata(object.metadata),
     spec: replicas ? { replicas } : {}, // Go omits a zero.
-    status: { replicas: found(object, statusReplicasPath) ?? 0, ...(selector ? { selector } : {}) },
+    status: { replicas: valueAtPath(object, statusReplicasPath) ?? 0, ...(selector ? { selector } : {}) },
   };
 }
 
@@ -37,8 +37,8 @@ export function applyScaleOfKind(object: KubeObject, scale: Scale, definition: K
   // Validation of the Scale is the same for all kinds.
   const { spec } = applyScale({ ...object, spec: {} }, scale);
   const replicas = (spec as { replicas?: number }).replicas ?? 0;
-  if (found(object, paths.specReplicasPath) === replicas) return object;
-  return replaced(object, stepsOf(paths.specReplicasPath), replicas) as KubeObject;
+  if (valueAtPath(object, paths.specReplicasPath) === replicas) return object;
+  return withValueAtPath(object, stepsOf(paths.specReplicasPath), replicas) as KubeObject;
 }
 
 /**
@@ -57,16 +57,16 @@ export function scaleAsApplied(
 
 const stepsOf = (path: string): string[] => path.replace(/^\./, '').split('.');
 
-function found(object: KubeObject, path: string): unknown {
+function valueAtPath(object: KubeObject, path: string): unknown {
   let value: unknown = object;
   for (const step of stepsOf(path)) value = isJsonObject(value) ? valueAt(value, step) : undefined;
   return value;
 }
 
-function replaced(object: JsonObject, [step = '', ...rest]: readonly string[], value: unknown): JsonObject {
+function withValueAtPath(object: JsonObject, [step = '', ...rest]: readonly string[], value: unknown): JsonObject {
   const next = { ...object };
   const inner = valueAt(object, step) ?? {};
   if (rest.length > 0 && !isJsonObject(inner)) throw new BadRequestError(`${step} is not an object`);
-  setOwn(next, step, rest.length > 0 ? replaced(inner as JsonObject, rest, value) : value);
+  setOwn(next, step, rest.length > 0 ? withValueAtPath(inner as JsonObject, rest, value) : value);
   return next;
 }

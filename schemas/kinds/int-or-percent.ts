@@ -1,4 +1,4 @@
-/** Numbers that may be percentages: how much of a workload a rollout touches at once. */
+/** Validates values that are an integer or a percentage, such as a rollout's maxSurge. */
 import { invalid, pushInvalid } from '../meta/field-errors.js';
 import { percent } from '../meta/names.js';
 import { type Errors, NOT_NEGATIVE } from './pod/pod-field-rules.js';
@@ -11,7 +11,7 @@ export function checkIntOrPercent(errors: Errors, path: Path, value: IntOrPercen
   else if (value < 0) errors.push(invalid(path, value, NOT_NEGATIVE));
 }
 
-/** The number, or the one before the `%`; 0 for a string that is no percentage. */
+/** Returns the integer, or the number before the `%`; 0 for a string that is not a percentage. */
 export const amountOf = (value: IntOrPercent): number =>
   typeof value === 'number' ? value : percent(value).length === 0 ? Number(value.slice(0, -1)) : 0;
 

@@ -1,9 +1,9 @@
-/** What Troupe knows about one kind of object: the one place per kind that the gateway, the resource actor and discovery read. */
+/** The definition of a kind. The gateway, the resource actor and discovery take all kind-specific behaviour from it. */
 import type { FieldError } from '../errors.js';
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 
-/** A printer column of `kubectl get`. `priority` 0 is always shown, more only with `-o wide`. */
+/** A printer column of `kubectl get`. Priority 0 is always shown; higher priorities only with `-o wide`. */
 export interface Column {
   name: string;
   type: 'string' | 'integer' | 'number' | 'boolean' | 'date';
@@ -14,7 +14,10 @@ export interface Column {
 
 export type Cell = string | number | boolean | null;
 
-/** Where objects of a custom type keep the values that their Scale shows, as simple paths (`.spec.replicas`). The selector is a text. */
+/**
+ * The fields of a custom resource that back its Scale, as simple paths (`.spec.replicas`). The selector field is a
+ * string.
+ */
 export interface ScalePaths {
   readonly specReplicasPath: string;
   readonly statusReplicasPath: string;
@@ -27,7 +30,10 @@ export interface ScalePaths {
 export interface Subresource {
   /** After the slash: `status`, `scale`, `log`, … */
   name: string;
-  /** Its own kind in discovery, where it differs from the parent's (pods/eviction = policy/v1 Eviction). */
+  /**
+   * The subresource's own group, version and kind, if they differ from the parent's (pods/eviction is a policy/v1
+   * Eviction).
+   */
   group?: string;
   version?: string;
   kind: string;
@@ -36,31 +42,37 @@ export interface Subresource {
   paths?: ScalePaths;
 }
 
-/** What a rule may need to know beside the object. All of it is data: rules do no I/O. */
+/** The context that rules may need in addition to the object. Rules perform no I/O. */
 export interface RuleContext {
   nowMs: number;
-  /** A v4 uuid from the Random port, for the rules that mint one. */
+  /** Returns a v4 UUID from the Random port. */
   uuid(): string;
-  /** Only the merged object with its defaults is wanted: whether it is valid is judged later. */
+  /** Only merge the object and apply defaults; validation happens later. */
   isDraft?: boolean;
 }
 
-/** Rules of a subresource that writes a part of the object. `context` is always given where objects are written. */
+/** Rules of a subresource that writes part of an object. `context` is always passed for real writes. */
 export interface TargetRules<T = KubeObject> {
-  /** In place on `next`: keep everything but that part. */
+  /** Resets everything except the subresource's part to its previous value, in place on `next`. */
   prepare(next: T, previous: T, context?: RuleContext): void;
   validate(next: T, previous: T): FieldError[];
 }
 
-/** How a further version of a kind differs from the one that is stored. Pure; what one version can't say, the other keeps in an annotation or loses, as Kubernetes does. */
+/**
+ * Pure conversion between an additional version of a kind and the stored version. As in Kubernetes, fields that one
+ * version cannot express are carried in an annotation or lost.
+ */
 export interface Conversion {
   toStored(object: KubeObject): KubeObject;
   fromStored(object: KubeObject): KubeObject;
 }
 
-/** What a custom type says of its objects, in place of the type table. */
+/** The structure of a custom type, which replaces an entry in the table of built-in types. */
 export interface CustomStructure {
-  /** The object without what the type doesn't know, sharing what is unchanged. `unknown` has the paths of what went; `error` Go's words for metadata that can't be read. */
+  /**
+   * Removes unknown fields, sharing the unchanged parts. `unknown` lists the removed paths, and `error` is Go's message
+   * for metadata that cannot be decoded.
+   */
   prune(object: KubeObject): { object: KubeObject; unknown: readonly string[]; error?: string };
   readonly values: ValueSchema;
   /** The version's schema for OpenAPI documents: as in the definition, with apiVersion, kind and metadata. */
@@ -69,7 +81,10 @@ export interface CustomStructure {
 
 /** `T` is the type of the objects that the rules take. Code that handles every kind uses the default. */
 export interface KindDefinition<T = KubeObject> {
-  /** `<plural>` in the core group, `<plural>.<group>` elsewhere: the actor type, the store's type, the bus's token. */
+  /**
+   * `<plural>` in the core group, otherwise `<plural>.<group>`. It names the actor type, the store type and the bus
+   * subject token.
+   */
   readonly type: string;
   readonly group: string;
   readonly version: string;
@@ -80,55 +95,74 @@ export interface KindDefinition<T = KubeObject> {
   readonly shortNames: readonly string[];
   readonly categories: readonly string[];
   readonly namespaced: boolean;
-  /** False: no object is ever stored; POST is answered from the request (SelfSubjectReview, …). */
+  /** If false, objects are never stored and a POST is answered directly (SelfSubjectReview, …). */
   readonly stored: boolean;
-  /** On a further version of a kind: it shares `type`, and so the objects, the revisions and the log, with the definition that is stored, which has none. */
+  /**
+   * Set on an additional version of a kind. It shares `type`, and therefore objects, revisions and log, with the stored
+   * version, which has no conversion.
+   */
   readonly conversion?: Conversion;
   readonly verbs: readonly string[];
   readonly subresources: readonly Subresource[];
-  /** A warning with every answer: what to use instead of this version. */
+  /** A warning sent with every response, which names this version's replacement. */
   readonly deprecation?: string;
   /** Full definition name in the OpenAPI documents: `io.k8s.api.apps.v1.Deployment`. */
   readonly schema: string;
-  /** Only for custom types. These are not in the type table, and `schema` is only their name in the OpenAPI documents. */
+  /**
+   * Only for custom types. They are not in the table of built-in types, so `schema` is only their name in the OpenAPI
+   * documents.
+   */
   readonly custom?: CustomStructure;
-  /** True where `metadata.generation` counts spec changes. */
+  /** Whether `metadata.generation` counts spec changes. */
   readonly hasGeneration: boolean;
   /** PUT of a missing object creates it. */
   readonly createOnUpdate: boolean;
-  /** PUT without resourceVersion is refused with 422. */
+  /** A PUT without resourceVersion is rejected with 422. */
   readonly requiresResourceVersionOnUpdate: boolean;
-  /** A delete that doesn't say what becomes of the dependents leaves them: of the oldest kinds with pods of their own. */
+  /** A delete without a propagation policy orphans the dependents, as for the oldest workload kinds. */
   readonly orphansByDefault?: boolean;
-  /** Seconds between a delete and the end of a bound object; undefined for all kinds but pods. */
+  /** Returns the deletion grace period in seconds. Only pods define it. */
   graceSecondsOf?(object: T): number | undefined;
 
-  /** The object as its deletion begins, with what holds it until others are done; `now` as on the wire. */
+  /**
+   * Returns the object as it is when deletion starts, with the finalizers that delay its removal. `now` is an API
+   * timestamp.
+   */
   beginDeletion?(object: KubeObject, now: string): KubeObject;
 
-  /** Fields usable in a field selector besides metadata.name and metadata.namespace. Values are strings ('' when absent). */
+  /**
+   * Fields usable in a field selector besides metadata.name and metadata.namespace. Values are strings ('' when
+   * absent).
+   */
   readonly selectableFields: Readonly<Record<string, (object: T) => string>>;
 
   /** Sets Kubernetes' defaults in place. Idempotent. Called for creates and updates, before validation. */
   applyDefaults(object: T): void;
-  /** Called once for a create, in place: drop what clients may not set (status), set initial phase and the like. */
+  /** Called once per create. Drops in place what clients may not set (such as status) and sets initial values. */
   prepareForCreate?(object: T, context: RuleContext): void;
-  /** Called for an update of the main resource, in place on `next`: keep what only /status may change. */
+  /** Called for an update of the main resource. Resets in place on `next` the fields that only /status may change. */
   prepareForUpdate?(next: T, previous: T, context?: RuleContext): void;
-  /** Called for an update through /status, in place on `next`: keep everything but status (and labels, annotations where Kubernetes does). */
+  /**
+   * Called for an update of /status. Resets in place on `next` everything except the status and, where Kubernetes
+   * allows, labels and annotations.
+   */
   prepareForStatusUpdate?(next: T, previous: T, context?: RuleContext): void;
-  /** All violations, in Kubernetes' order and words. Structure and types have been checked before. */
+  /** Returns all errors, with Kubernetes' order and messages. Structure and types have already been checked. */
   validate(object: T): FieldError[];
-  /** Rules of a creation only; `validate` is called as well. */
+  /** Additional rules for a create; `validate` is also called. */
   validateCreate?(object: T): FieldError[];
-  /** Rules about the change, but for those about metadata; `validate(next)` is called as well. */
+  /** Rules about the change, except those for metadata; `validate(next)` is also called. */
   validateUpdate?(next: T, previous: T): FieldError[];
   validateStatusUpdate?(next: T, previous: T): FieldError[];
-  /** By subresource (pods: ephemeralcontainers, resize; '' is the object itself): in place of prepareForUpdate, validateUpdate and `validate(next)`. */
+  /**
+   * Rules by subresource (for pods: ephemeralcontainers and resize; '' is the object itself). They replace
+   * prepareForUpdate, validateUpdate and `validate(next)`.
+   */
   readonly targetRules?: Readonly<Record<string, TargetRules<T>>>;
   /**
-   * Whether the write takes something from the cluster's stock or gives it back (a Service's addresses and node ports), so that its originator must have settled it:
-   * see `Allocation`. `previous` is absent for a create. Asked after the defaults and before validation.
+   * Whether the write allocates or releases cluster-wide resources (a Service's addresses and node ports), so that its
+   * originator must supply an `Allocation`. `previous` is undefined for a create. Called after defaults and before
+   * validation.
    */
   needsAllocation?(next: T, previous: T | undefined): boolean;
   /** Warnings for a create, or for an update of `previous` (deprecated fields and the like). */
@@ -136,7 +170,7 @@ export interface KindDefinition<T = KubeObject> {
   /** The same for an update through /status. */
   statusWarningsOf?(object: T): string[];
 
-  /** Columns after Kubernetes' own printers; the first is Name, but for Events. */
+  /** The columns of Kubernetes' table printer. The first is Name, except for Events. */
   readonly columns: readonly Column[];
   /** Cells in the order of `columns`. `nowMs` is for ages. */
   cells(object: T, nowMs: number): Cell[];

@@ -4,7 +4,7 @@
  */
 
 /** One row of the report, which aggregates identical denials. */
-export interface ReportedRefusal {
+export interface ReportedDenial {
   /** The user name, as authorization sees it. */
   readonly who: string;
   /** The request, such as `create pods in shop`. */
@@ -20,7 +20,7 @@ export interface AccessReport {
   readonly since: string;
   /** Denials that were not recorded because the row limit was reached. */
   readonly dropped: number;
-  readonly refusals: readonly ReportedRefusal[];
+  readonly refusals: readonly ReportedDenial[];
 }
 
 export const ACCESS_REPORT = {

@@ -50,10 +50,10 @@ export interface ShardReport {
   readonly waiting: number;
   readonly restarts: number;
   /** Running interleaving actors and controllers, busiest first; at most `livingMax`. */
-  readonly living: readonly LivingReport[];
+  readonly living: readonly RunningActorReport[];
 }
 
-export interface LivingReport {
+export interface RunningActorReport {
   readonly address: string;
   readonly waiting: number;
   readonly restarts: number;

@@ -3,7 +3,7 @@
  * bus, so they are plain data.
  */
 import type { Bind, Guard } from './resource.js';
-import type { BidExplained, CallForExplanation, ExplainPlacement, Explanation } from './placement.js';
+import type { BidExplanation, CallForExplanation, ExplainPlacement, Explanation } from './placement.js';
 import type { SchedulerProfile } from './scheduler-profile.js';
 import type { LabelSelector, Labels } from '../meta/label-selector.js';
 import type { ObjectKey, Toleration } from '../meta/object.js';
@@ -161,7 +161,7 @@ export interface DomainScore {
 }
 
 /** The nodes of a pool that cannot provide the volumes of the pods being scheduled. */
-export interface BarredNodes {
+export interface VolumeVerdicts {
   /**
    * Each verdict is a list of Kubernetes' failure reasons; an empty list means that the node can provide the volumes.
    * The first verdict applies to all nodes not listed in `others`.
@@ -185,7 +185,7 @@ export interface DomainRules {
   readonly existing: readonly DomainRule[];
   readonly scores: readonly DomainScore[];
   /** Absent if every node of the pool can provide the volumes. */
-  readonly barred?: BarredNodes;
+  readonly barred?: VolumeVerdicts;
 }
 
 /** Asks a bidder where `count` identical pods could run. */
@@ -219,7 +219,7 @@ export interface CallForVictims extends CallForBids {
 }
 
 /** The cost of a preemption. Prices are compared field by field, in this order. */
-export interface Price {
+export interface PreemptionCost {
   /** Victims whose eviction would violate a PodDisruptionBudget. */
   readonly violations: number;
   /** The highest priority among the victims. */
@@ -245,7 +245,7 @@ export interface Victim {
  */
 export interface VictimOffer {
   readonly node: string;
-  readonly price: Price;
+  readonly price: PreemptionCost;
   /** Empty if the pods that must make room are already terminating. */
   readonly victims: readonly Victim[];
 }
@@ -328,7 +328,7 @@ export interface Award {
 }
 
 /** A binding that another scheduler chose for a pod. */
-export interface OutsideBinding {
+export interface ExternalBinding {
   readonly request: PodRequest;
   readonly identity: PodIdentity;
   readonly key: ObjectKey;
@@ -338,7 +338,7 @@ export interface OutsideBinding {
 }
 
 /** A pod that a node's agent is running although the store shows it as unbound. */
-export interface TakingBack {
+export interface RebindRequest {
   readonly key: ObjectKey;
   readonly uid: string;
   readonly node: string;
@@ -348,12 +348,12 @@ export interface TakingBack {
 
 export interface AuctioneerProtocol {
   /** Awards the pod without an auction. Refused if the node is unknown or has no room. Idempotent. */
-  bindOutside(message: OutsideBinding): Promise<AwardOutcome>;
+  bindOutside(message: ExternalBinding): Promise<AwardOutcome>;
   /**
    * Binds the pod to its node again. Allowed only for a minute after the store may have lost its latest commits.
    * Returns `gone` if the pod is not unbound. Idempotent.
    */
-  takeBack(message: TakingBack): Promise<AwardOutcome>;
+  takeBack(message: RebindRequest): Promise<AwardOutcome>;
   /** Read-only. */
   explain(message: ExplainPlacement): Promise<Explanation>;
 }
@@ -374,7 +374,7 @@ export interface BidderProtocol {
   /** Evicts nothing; the auctioneer does that. */
   bidWithVictims(message: CallForVictims): Promise<VictimsBid>;
   /** Evaluates one pod in full detail. Reserves nothing. */
-  explain(message: CallForExplanation): Promise<BidExplained>;
+  explain(message: CallForExplanation): Promise<BidExplanation>;
   /**
    * Reserves resources, then binds the pods. Replies once all outcomes are known, in the order of `pods`. Idempotent.
    */

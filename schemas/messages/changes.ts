@@ -53,7 +53,7 @@ export interface Head {
 }
 
 /** Requests a store generation bump for types whose current generation was created on a different store instance. */
-export interface RaiseMessage {
+export interface GenerationBumpMessage {
   readonly types: readonly string[];
   /**
    * The highest store generation that the sender has seen. The new generation must exceed it, even if the store and all

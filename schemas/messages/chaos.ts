@@ -9,17 +9,17 @@
  */
 export interface ChaosProtocol {
   describe(message: Record<string, never>): ProcessReport;
-  fault(message: BusFault): Done;
+  fault(message: BusFault): ChaosResult;
   /** Clears all bus faults. */
-  calm(message: Record<string, never>): Done;
+  calm(message: Record<string, never>): ChaosResult;
   /** Replies, then kills the process with SIGKILL. */
-  kill(message: Record<string, never>): Done;
+  kill(message: Record<string, never>): ChaosResult;
   /** Replies, then stops the process with SIGSTOP and resumes it after `forMs`. */
-  pause(message: { readonly forMs: number }): Done;
+  pause(message: { readonly forMs: number }): ChaosResult;
   /** Hosts only. */
-  killActor(message: { readonly address: string }): Done;
+  killActor(message: { readonly address: string }): ChaosResult;
   /** Hosts only. */
-  killShard(message: { readonly type: string; readonly slot: number }): Done;
+  killShard(message: { readonly type: string; readonly slot: number }): ChaosResult;
 }
 
 /** Sent to any host to be relayed to an agent, because agents receive messages only from hosts. */
@@ -60,7 +60,7 @@ export interface ProcessReport {
  * `what` describes the result, without a final period: `h1: pods#3 is dropped at epoch 4`. `isDone` is false if the
  * target is not in this process.
  */
-export interface Done {
+export interface ChaosResult {
   readonly isDone: boolean;
   readonly what: string;
 }

@@ -11,16 +11,16 @@ export interface CsiDriverSpec {
   readonly volumeLifecycleModes?: readonly string[];
 }
 
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
 /** The API data about a pod's volume that must be passed to its CSI driver. */
-export interface CsiFacts {
+export interface CsiVolumeInfo {
   /** Absent if no CSIDriver object exists. */
   readonly driver?: CsiDriverSpec;
   /** Absent if the volume needs no attach step. */
-  readonly attachment?: { readonly attached: boolean; readonly metadata: Texts; readonly error?: string };
+  readonly attachment?: { readonly attached: boolean; readonly metadata: StringMap; readonly error?: string };
   /** Contents of the Secrets that the volume references. */
-  readonly secrets: { readonly stage?: Texts; readonly publish?: Texts; readonly expand?: Texts };
+  readonly secrets: { readonly stage?: StringMap; readonly publish?: StringMap; readonly expand?: StringMap };
   /** The size recorded in the claim. The volume may have been expanded since. */
   readonly claimedBytes?: number;
 }

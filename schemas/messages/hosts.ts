@@ -6,7 +6,7 @@ export interface ShardName {
 }
 
 /** Each host publishes this with every lease renewal, to show other hosts that it is alive. */
-export interface Announced {
+export interface HostAnnouncement {
   readonly kind: 'announced';
   /** The host's name, which is stable across restarts. */
   readonly host: string;
@@ -23,17 +23,17 @@ export interface Announced {
 }
 
 /** A joining host asks the current owners to release the shards for which it ranks first. */
-export interface Wanted {
+export interface ShardsWanted {
   readonly kind: 'wanted';
   readonly host: string;
   readonly shards: readonly ShardName[];
 }
 
 /** The shards were released, so the host that ranks first can claim them immediately. */
-export interface Released {
+export interface ShardsReleased {
   readonly kind: 'released';
   readonly host: string;
   readonly shards: readonly ShardName[];
 }
 
-export type HostMessage = Announced | Wanted | Released;
+export type HostMessage = HostAnnouncement | ShardsWanted | ShardsReleased;

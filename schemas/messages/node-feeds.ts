@@ -1,6 +1,6 @@
 /** The list of all node feeds. node-link-feeds.ts describes how feeds work. */
-import { ingressClassFeed, ingressFeed } from './edge-feeds.js';
-import { edgeNodeFeed } from './edge-node-feed.js';
+import { ingressClassFeed, ingressFeed } from './ingress-feeds.js';
+import { ingressProxyNodeFeed } from './ingress-proxy-node-feed.js';
 import {
   backendPolicyFeed,
   gatewayClassFeed,
@@ -12,7 +12,7 @@ import {
 } from './gateway-feeds.js';
 import { namespaceFeed } from './namespace-feed.js';
 import { podRangesFeed } from './pod-ranges-feed.js';
-import { endsFeed, serviceFeed } from './service-feeds.js';
+import { endpointSliceFeed, serviceFeed } from './service-feeds.js';
 import { serviceRangeFeed } from './service-range-feed.js';
 import { zoneFeed } from './zone-feed.js';
 import type { NodeFeed } from './node-link-feeds.js';
@@ -27,14 +27,14 @@ export const runtimeHandlers: NodeFeed<string> = {
 export const nodeFeeds: readonly NodeFeed<unknown>[] = [
   runtimeHandlers,
   serviceFeed,
-  endsFeed,
+  endpointSliceFeed,
   namespaceFeed,
   zoneFeed,
   podRangesFeed,
   serviceRangeFeed,
   ingressFeed,
   ingressClassFeed,
-  edgeNodeFeed,
+  ingressProxyNodeFeed,
   gatewayClassFeed,
   gatewayFeed,
   listenerSetFeed,

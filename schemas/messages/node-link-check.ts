@@ -70,7 +70,7 @@ const oneOf =
     return value;
   };
 
-const whole: Check = (value, path) => {
+const nonNegativeInteger: Check = (value, path) => {
   if (!Number.isSafeInteger(value) || (value as number) < 0) refuse(path, 'must be a non-negative integer');
   return value;
 };
@@ -153,19 +153,19 @@ const messages: Readonly<Record<UpMethod, Check>> = {
       status: nodeStatus,
     }),
     incarnation: uid,
-    format: optional(whole),
+    format: optional(nonNegativeInteger),
   }),
   heartbeat: object({
     incarnation: uid,
-    desiredRevision: whole,
+    desiredRevision: nonNegativeInteger,
     status: optional(nodeStatus),
     feeds: optional(textMap),
     refusedFeeds: optional(list(name, labelsMax)),
   }),
   report: object({
     reports: list(object({ ...named, uid, status: podStatus }), reportsMax),
-    serial: optional(object({ incarnation: uid, number: whole })),
-    storeGeneration: optional(whole),
+    serial: optional(object({ incarnation: uid, number: nonNegativeInteger })),
+    storeGeneration: optional(nonNegativeInteger),
   }),
   podGone: object({ ...named, uid }),
   events: object({ events: list(event, eventsMax) }),
@@ -176,7 +176,12 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   volumeGrown: podVolume,
   storageDrivers: object({
     drivers: list(
-      object({ name: anyText, nodeID: anyText, topologyKeys: list(anyText, labelsMax), volumesMax: optional(whole) }),
+      object({
+        name: anyText,
+        nodeID: anyText,
+        topologyKeys: list(anyText, labelsMax),
+        volumesMax: optional(nonNegativeInteger),
+      }),
       driversMax,
     ),
     topology: textMap,
@@ -187,19 +192,19 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     serviceAccount: name,
     pod: object({ name, uid }),
     audiences: list(anyText, audiencesMax),
-    expirationSeconds: whole,
+    expirationSeconds: nonNegativeInteger,
   }),
   serviceRange: object({}),
   connectApi: object({ id: uid }),
 };
 
 /** Returns the method if agents are allowed to call it. */
-export function upMethod(method: string): UpMethod | undefined {
+export function parseUpMethod(method: string): UpMethod | undefined {
   return Object.hasOwn(messages, method) ? (method as UpMethod) : undefined;
 }
 
 /** Returns the message with only the fields that the protocol defines. Throws BadRequestError. */
-export function checkedUp<M extends UpMethod>(method: M, message: unknown): UpMessage<M> {
+export function validateUpMessage<M extends UpMethod>(method: M, message: unknown): UpMessage<M> {
   return messages[method](message, method) as UpMessage<M>;
 }
 
@@ -208,7 +213,7 @@ const measuredPod = object({ uid, containers: list(object({ ...totals, name }), 
 const sample = object({ ...totals, timeMs: amount, pods: list(measuredPod, podsMax) });
 
 /** Validates an agent's reply to a usage request. Throws BadRequestError. */
-export function checkedSample(answer: unknown): UsageSample {
+export function validateUsageSample(answer: unknown): UsageSample {
   return sample(answer, 'usage') as UsageSample;
 }
 

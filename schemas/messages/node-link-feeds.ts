@@ -37,7 +37,7 @@ export interface FeedSnapshot<Item = unknown> {
 }
 
 /** The position of a copy that has not received anything yet. */
-export const NOTHING_YET = '';
+export const INITIAL_POSITION = '';
 
 /** Every node receives the feed, so it must not contain data that only some nodes may read. */
 export interface NodeFeed<Item> {

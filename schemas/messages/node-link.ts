@@ -3,7 +3,7 @@
  * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
-import type { CsiFacts, NodeDriver } from './csi-volumes.js';
+import type { CsiVolumeInfo, NodeDriver } from './csi-volumes.js';
 import type { StatusDetails } from '../errors.js';
 import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
@@ -97,7 +97,7 @@ export interface NodeUpProtocol {
     pod: { name: string; uid: string };
   }): Promise<PersistentVolume | undefined>;
   /** Returns the API data that the CSI driver needs for one of the pod's volumes. */
-  driverFacts(message: PodVolume): Promise<CsiFacts>;
+  driverFacts(message: PodVolume): Promise<CsiVolumeInfo>;
   /** Reports that the volume's file system has been expanded. The claim's status is updated with the new size. */
   volumeGrown(message: PodVolume): Promise<void>;
   /** Reports all CSI drivers of the node and their topology labels. Sent whenever either changes. */
@@ -192,15 +192,15 @@ export interface NodeAskProtocol {
    */
   ping(message: Record<string, never>): NodePong;
   /** Creates the directory for a claim's volume if it does not exist, and returns its path. */
-  makeFolder(message: VolumeFolder): Promise<string>;
+  makeFolder(message: VolumeDirectory): Promise<string>;
   /** Deletes the directory and its contents. Idempotent. */
-  removeFolder(message: VolumeFolder): Promise<void>;
+  removeFolder(message: VolumeDirectory): Promise<void>;
   /** Returns the cumulative resource usage of the machine and its containers. */
   usage(message: Record<string, never>): Promise<UsageSample>;
 }
 
 /** A volume that is a directory on a node's disk: the volume's name and its claim. */
-export interface VolumeFolder {
+export interface VolumeDirectory {
   readonly volume: string;
   readonly namespace: string;
   readonly claim: string;

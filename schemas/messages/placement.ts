@@ -53,7 +53,7 @@ export interface CallForExplanation extends CallForBids {
   readonly runsOn?: string;
 }
 
-export interface NodesExplained {
+export interface NodesExplanation {
   readonly nodes: number;
   /** Number of nodes that the pod fits on. */
   readonly fitting: number;
@@ -65,13 +65,13 @@ export interface NodesExplained {
   readonly runsOn?: ScoredNode;
 }
 
-export type BidExplained = ({ readonly kind: 'explained' } & NodesExplained) | { readonly kind: 'unassigned' };
+export type BidExplanation = ({ readonly kind: 'explained' } & NodesExplanation) | { readonly kind: 'unassigned' };
 
 /**
  * A pool's bid in an actual or hypothetical auction. `silent` means that its bidder has no owner or does not reply, so
  * nothing is known about its nodes.
  */
-export interface PoolSaid {
+export interface PoolResponse {
   readonly pool: string;
   readonly nodes: number;
   readonly said: 'offers' | 'declines' | 'silent';
@@ -83,34 +83,34 @@ export interface PoolSaid {
 }
 
 /** The record of a past auction. */
-export interface AuctionHeld {
+export interface PastAuction {
   /** An API timestamp. */
   readonly at: string;
   /** Number of identical pods that were auctioned together. */
   readonly pods: number;
   /** The total number of pools; `asked` lists those that were queried. */
   readonly pools: number;
-  readonly asked: readonly PoolSaid[];
+  readonly asked: readonly PoolResponse[];
   /** Number of pods that were assigned a node. */
   readonly awarded: number;
   /** The node that this pod was assigned. */
   readonly node?: string;
 }
 
-export interface AuctionNow extends NodesExplained {
-  readonly pools: readonly PoolSaid[];
+export interface HypotheticalAuction extends NodesExplanation {
+  readonly pools: readonly PoolResponse[];
   /** Nodes in silent pools. They are not included in `nodes`. */
   readonly silentNodes: number;
 }
 
 /** `foreign`: no profile serves the pod's schedulerName. `ended`: the pod has finished or is being deleted. */
-export type PodStanding = 'bound' | 'waiting' | 'gated' | 'foreign' | 'ended';
+export type PodSchedulingState = 'bound' | 'waiting' | 'gated' | 'foreign' | 'ended';
 
-export interface PlacementExplained {
+export interface PlacementExplanation {
   readonly kind: 'explained';
   readonly pod: ObjectKey;
   readonly uid: string;
-  readonly standing: PodStanding;
+  readonly standing: PodSchedulingState;
   readonly schedulerName: string;
   readonly priority: number;
   /** Resource requests: CPU in millicores, others in whole units. */
@@ -126,13 +126,13 @@ export interface PlacementExplained {
   /** The message of the PodScheduled condition. */
   readonly message?: string;
   /** The pod's most recent auction that the auctioneer remembers. */
-  readonly held?: AuctionHeld;
+  readonly held?: PastAuction;
   /** What an auction would yield now. Absent if this scheduler does not schedule the pod. */
-  readonly now?: AuctionNow;
+  readonly now?: HypotheticalAuction;
 }
 
 export interface ExplainPlacement {
   readonly key: ObjectKey;
 }
 
-export type Explanation = PlacementExplained | { readonly kind: 'absent' };
+export type Explanation = PlacementExplanation | { readonly kind: 'absent' };

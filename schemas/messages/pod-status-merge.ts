@@ -7,7 +7,7 @@ import { isTerminalPhase } from '../meta/pod-phase.js';
  * Preserves the conditions set by the scheduler and for readiness gates. A terminal phase never changes. Returns
  * undefined if there is nothing to commit.
  */
-export function mergedStatus(pod: Pod, reported: PodStatus): PodStatus | undefined {
+export function mergePodStatus(pod: Pod, reported: PodStatus): PodStatus | undefined {
   const current = pod.status ?? {};
   if (isTerminalPhase(current.phase) && !isTerminalPhase(reported.phase)) return undefined;
   const { reason: _reason, message: _message, ...kept } = current;
@@ -21,8 +21,8 @@ function conditionsOf(current: PodStatus, reported: PodStatus): PodStatus['condi
   const existing = (current.conditions ?? []) as Condition[];
   const scheduled = existing.find(({ type }) => type === 'PodScheduled');
   // The agent's copies of conditions that other components own may be stale.
-  const told = ((reported.conditions ?? []) as Condition[]).filter(isAgents);
-  const own = told.map((condition) => {
+  const agentConditions = ((reported.conditions ?? []) as Condition[]).filter(isAgentCondition);
+  const own = agentConditions.map((condition) => {
     if (condition.type !== 'PodScheduled' || scheduled?.status !== 'True') return condition;
     return {
       ...condition,
@@ -31,31 +31,34 @@ function conditionsOf(current: PodStatus, reported: PodStatus): PodStatus['condi
     };
   });
   const types = new Set(own.map(({ type }) => type));
-  return [...own, ...existing.filter(({ type }) => !types.has(type) && !PASSING.has(type))] as PodStatus['conditions'];
+  return [
+    ...own,
+    ...existing.filter(({ type }) => !types.has(type) && !TRANSIENT_CONDITIONS.has(type)),
+  ] as PodStatus['conditions'];
 }
 
 /** Conditions that the agent removes when they no longer apply. */
-const PASSING = new Set(['PodResizePending', 'PodResizeInProgress']);
-const AGENTS_OWN = new Set([
+const TRANSIENT_CONDITIONS = new Set(['PodResizePending', 'PodResizeInProgress']);
+const AGENT_CONDITIONS = new Set([
   'PodReadyToStartContainers',
   'Initialized',
   'Ready',
   'ContainersReady',
   'PodScheduled',
   'AllContainersRestarting',
-  ...PASSING,
+  ...TRANSIENT_CONDITIONS,
 ]);
 
 /** Other components also set DisruptionTarget, so its reason decides. */
-const isAgents = ({ type, reason }: Condition): boolean =>
-  AGENTS_OWN.has(type) || (type === 'DisruptionTarget' && reason === 'TerminationByKubelet');
+const isAgentCondition = ({ type, reason }: Condition): boolean =>
+  AGENT_CONDITIONS.has(type) || (type === 'DisruptionTarget' && reason === 'TerminationByKubelet');
 
 /**
  * Returns a fingerprint that changes exactly when the pod must be sent to the agent again. The agent's own status
  * reports do not change it. `foreignReadiness` is the readiness that other components have reported for the pod.
  */
-export function agentsConcern({ metadata, status }: Pod, foreignReadiness?: string): string {
-  const gates = ((status?.conditions ?? []) as Condition[]).filter(({ type }) => !AGENTS_OWN.has(type));
+export function agentFingerprint({ metadata, status }: Pod, foreignReadiness?: string): string {
+  const gates = ((status?.conditions ?? []) as Condition[]).filter(({ type }) => !AGENT_CONDITIONS.has(type));
   return JSON.stringify([
     metadata.uid,
     metadata.generation,

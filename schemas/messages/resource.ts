@@ -1,7 +1,7 @@
 /** Messages to the actor of one API object, at `<type>/<key>`. Implemented by actors/resources/resource-actor.ts. */
 import type { KubeObject } from '../meta/object.js';
 import type { StoredObject } from '../meta/stored-object.js';
-import type { Account } from './account.js';
+import type { QuotaAccounting } from './quota-accounting.js';
 
 export type FieldValidation = 'Strict' | 'Warn' | 'Ignore';
 export type PropagationPolicy = 'Orphan' | 'Background' | 'Foreground';
@@ -35,11 +35,11 @@ export interface Allocation {
  * For originators that need only the resulting resourceVersion. The reply's `stored` then omits the object's bytes,
  * which make up most of a reply.
  */
-interface BriefAnswer {
+interface BriefReplyOption {
   isBrief?: boolean;
 }
 
-interface WriteOptions extends BriefAnswer {
+interface WriteOptions extends BriefReplyOption {
   /**
    * Only for Services. The name is that of the first release, as hosts of two versions work together during an upgrade.
    */
@@ -103,7 +103,7 @@ export interface Delete {
 }
 
 /** Binds a pod to a node. Rejected unless the guards hold, which fence the node's bidder and the auctioneer. */
-export interface Bind extends BriefAnswer {
+export interface Bind extends BriefReplyOption {
   uid: string;
   node: string;
   guards: readonly Guard[];
@@ -150,7 +150,7 @@ export interface Written {
 }
 
 /** Whether the request has no side effects, so that an unknown outcome is harmless. */
-export const writesNothing = (method: string, message: unknown): boolean =>
+export const isReadOnlyRequest = (method: string, message: unknown): boolean =>
   method === 'read' ||
   (typeof message === 'object' && message !== null && 'dryRun' in message && message.dryRun === true);
 
@@ -162,7 +162,7 @@ export interface ResourceProtocol {
   delete(message: Delete): Promise<Written>;
   bind(message: Bind): Promise<Written>;
   evict(message: Evict): Promise<Written>;
-  account(message: Account): Promise<Written>;
+  account(message: QuotaAccounting): Promise<Written>;
   /** A fenced read: undefined means that the object definitely does not exist. */
   read(message: Record<string, never>): Promise<StoredObject | undefined>;
 }

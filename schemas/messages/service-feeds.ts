@@ -48,16 +48,16 @@ export interface ServicePortItem {
 }
 
 /** An EndpointSlice, keyed by the slice's key. A Service can have several per IP family. */
-export interface EndsItem {
+export interface EndpointSliceItem {
   /** The key of the Service. */
   readonly service: string;
   readonly family: 'IPv4' | 'IPv6';
   /** The ports of all endpoints. A port without a number means all ports. */
   readonly ports: readonly { readonly name: string; readonly protocol: Protocol; readonly port?: number }[];
-  readonly ends: readonly EndItem[];
+  readonly ends: readonly EndpointItem[];
 }
 
-export interface EndItem {
+export interface EndpointItem {
   /** Only DNS uses the addresses after the first. */
   readonly addresses: readonly string[];
   /** The endpoint receives new connections and appears in DNS. Always true with publishNotReadyAddresses. */
@@ -80,10 +80,10 @@ export const serviceFeed: NodeFeed<ServiceItem> = {
     service.spec ? serviceItem(service.spec, service.status, announcerIn(service)) : undefined,
 };
 
-export const endsFeed: NodeFeed<EndsItem> = {
+export const endpointSliceFeed: NodeFeed<EndpointSliceItem> = {
   name: 'ends',
   type: 'endpointslices.discovery.k8s.io',
-  project: endsItem,
+  project: toEndpointSliceItem,
 };
 
 function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: string | undefined): ServiceItem {
@@ -118,7 +118,12 @@ function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: st
 }
 
 /** Skips FQDN slices, as kube-proxy and cluster DNS do. */
-function endsItem({ metadata, addressType, ports, endpoints }: KubeObject & EndpointSlice): EndsItem | undefined {
+function toEndpointSliceItem({
+  metadata,
+  addressType,
+  ports,
+  endpoints,
+}: KubeObject & EndpointSlice): EndpointSliceItem | undefined {
   const service = metadata.labels?.['kubernetes.io/service-name'];
   if (!service || (addressType !== 'IPv4' && addressType !== 'IPv6')) return undefined;
   return {
@@ -129,12 +134,12 @@ function endsItem({ metadata, addressType, ports, endpoints }: KubeObject & Endp
       protocol: protocol as Protocol,
       ...(port && { port }),
     })),
-    ends: (endpoints ?? []).map(endItem),
+    ends: (endpoints ?? []).map(toEndpointItem),
   };
 }
 
 /** As in the API, `ready` defaults to true and `serving` defaults to `ready`. */
-function endItem(endpoint: NonNullable<EndpointSlice['endpoints']>[number]): EndItem {
+function toEndpointItem(endpoint: NonNullable<EndpointSlice['endpoints']>[number]): EndpointItem {
   const { addresses, conditions, hostname, nodeName, hints } = endpoint;
   const ready = conditions?.ready ?? true;
   const serving = conditions?.serving ?? ready;

@@ -12,7 +12,7 @@ import {
   endJson,
   parseWritten,
   writeAsGo,
-  writeByEngine,
+  writeWithStringify,
   writeJson,
   writeKey,
   writeRaw,
@@ -21,13 +21,14 @@ import {
 import type { KubeObject, ObjectMeta } from './object.js';
 
 /** The most recent prefix, cached because consecutive objects are often of the same kind. */
-let known = { kind: '', apiVersion: '', prefix: '' };
+let lastPrefix = { kind: '', apiVersion: '', prefix: '' };
 
 /** Returns the text before the fields of metadata, which is the same for all objects of a kind. */
 function canonicalPrefix(kind: string, apiVersion: string): string {
-  if (known.kind === kind && known.apiVersion === apiVersion && known.prefix !== '') return known.prefix;
+  if (lastPrefix.kind === kind && lastPrefix.apiVersion === apiVersion && lastPrefix.prefix !== '')
+    return lastPrefix.prefix;
   const prefix = `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},"metadata":{`;
-  known = { kind, apiVersion, prefix };
+  lastPrefix = { kind, apiVersion, prefix };
   return prefix;
 }
 
@@ -48,7 +49,7 @@ export function encodeCanonical(object: KubeObject, managedFields = ''): Buffer 
   writeOtherFields(object.metadata as unknown as Fields, writeJson, 'resourceVersion', 'managedFields', 'name');
   writeRaw('}');
   // Go clients compare a ControllerRevision's data byte for byte with their own encoding of it.
-  const write = object.kind === 'ControllerRevision' ? writeAsGo : writeByEngine;
+  const write = object.kind === 'ControllerRevision' ? writeAsGo : writeWithStringify;
   writeOtherFields(object as unknown as Fields, write, 'kind', 'apiVersion', 'metadata');
   writeRaw('}');
   return endJson();
@@ -57,10 +58,10 @@ export function encodeCanonical(object: KubeObject, managedFields = ''): Buffer 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Writes all fields except those in `excluded`. */
-function writeOtherFields(fields: Fields, write: (value: unknown) => void, ...left: readonly string[]): void {
+function writeOtherFields(fields: Fields, write: (value: unknown) => void, ...excluded: readonly string[]): void {
   for (const name in fields) {
     const value = fields[name];
-    if (value === undefined || left.includes(name)) continue;
+    if (value === undefined || excluded.includes(name)) continue;
     writeKey(name, true);
     write(value);
   }
@@ -77,7 +78,7 @@ const metadataStart = Buffer.from(',"metadata":{');
  * Like `spliceOffset`, but searches the bytes, because the objects of a custom type can be stored in different
  * versions.
  */
-export function spliceOffsetIn(bytes: Uint8Array): number {
+export function findSpliceOffset(bytes: Uint8Array): number {
   return bufferOf(bytes).indexOf(metadataStart) + metadataStart.length;
 }
 
@@ -140,7 +141,7 @@ function isAt(buffer: Buffer, part: Buffer, at: number): boolean {
 }
 
 /** Extracts managedFields as JSON from canonical bytes; '' if there are none. */
-export function managedFieldsIn(bytes: Uint8Array): string {
+export function readManagedFields(bytes: Uint8Array): string {
   const buffer = bufferOf(bytes);
   const start = managedOffset(buffer);
   if (start < 0) return '';
@@ -166,7 +167,7 @@ const OPEN = { object: 0x7b, list: 0x5b } as const;
 const CLOSE = { object: 0x7d, list: 0x5d } as const;
 
 /** Parses only the object's metadata, omitting managedFields. Throws SyntaxError if the metadata is corrupt. */
-export function metadataIn(bytes: Uint8Array): ObjectMeta {
+export function readMetadata(bytes: Uint8Array): ObjectMeta {
   const buffer = bufferOf(bytes);
   const start = metadataOffset(buffer);
   const managed = managedOffset(buffer, start);
@@ -177,24 +178,26 @@ export function metadataIn(bytes: Uint8Array): ObjectMeta {
 }
 
 /** The metadata fields that differ between the objects of one workload, in encoding order. */
-const OWN_TEXTS = ['"name":"', ',"namespace":"', ',"uid":"', ',"creationTimestamp":"'].map((text) => Buffer.from(text));
+const PER_OBJECT_FIELDS = ['"name":"', ',"namespace":"', ',"uid":"', ',"creationTimestamp":"'].map((text) =>
+  Buffer.from(text),
+);
 
-export type AlikeMetadata = Pick<ObjectMeta, 'labels' | 'ownerReferences' | 'finalizers' | 'deletionTimestamp'>;
+export type SharedMetadata = Pick<ObjectMeta, 'labels' | 'ownerReferences' | 'finalizers' | 'deletionTimestamp'>;
 
 /** Reads the metadata that the objects of one workload share, parsing it only once for consecutive objects. */
-export class LikeMetadata {
+export class SharedMetadataReader {
   /** The last parsed metadata's bytes, from the first shared field to the end. */
   #bytes = Buffer.alloc(0);
-  #metadata: AlikeMetadata | undefined;
+  #metadata: SharedMetadata | undefined;
 
-  in(bytes: Uint8Array): AlikeMetadata {
+  read(bytes: Uint8Array): SharedMetadata {
     const buffer = bufferOf(bytes);
     const start = metadataOffset(buffer);
     const managed = managedOffset(buffer, start);
     let at = managed < 0 ? start : buffer.indexOf(managedEnd, managed) + 2;
-    for (const text of OWN_TEXTS) if (isAt(buffer, text, at)) at = endOfText(buffer, at + text.length) + 1;
+    for (const text of PER_OBJECT_FIELDS) if (isAt(buffer, text, at)) at = endOfString(buffer, at + text.length) + 1;
     if (this.#metadata && isAt(buffer, this.#bytes, at)) return this.#metadata;
-    this.#metadata = metadataIn(buffer);
+    this.#metadata = readMetadata(buffer);
     this.#bytes = Buffer.from(buffer.subarray(at, endOfObject(buffer, at)));
     return this.#metadata;
   }
@@ -205,15 +208,15 @@ export class LikeMetadata {
  * runs for every object at startup.
  */
 function metadataOffset(buffer: Buffer): number {
-  const kindEnd = endOfText(buffer, KIND_START.length);
-  return endOfText(buffer, kindEnd + API_VERSION_START.length) + METADATA_START.length;
+  const kindEnd = endOfString(buffer, KIND_START.length);
+  return endOfString(buffer, kindEnd + API_VERSION_START.length) + METADATA_START.length;
 }
 
 /** Returns the offset after the end of the JSON object that contains `at`, or 0 if the object is unterminated. */
 function endOfObject(buffer: Buffer, at: number): number {
   for (let depth = 1, i = at; i < buffer.length; i++) {
     const byte = buffer[i]!;
-    if (byte === QUOTE) i = endOfText(buffer, i + 1);
+    if (byte === QUOTE) i = endOfString(buffer, i + 1);
     else if (byte === OPEN.object || byte === OPEN.list) depth++;
     else if ((byte === CLOSE.object || byte === CLOSE.list) && --depth === 0) return i + 1;
   }
@@ -221,7 +224,7 @@ function endOfObject(buffer: Buffer, at: number): number {
 }
 
 /** Returns the offset of a string's closing quote. */
-function endOfText(buffer: Buffer, at: number): number {
+function endOfString(buffer: Buffer, at: number): number {
   let i = at;
   while (i < buffer.length && buffer[i] !== QUOTE) i += buffer[i] === BACKSLASH ? 2 : 1;
   return i;

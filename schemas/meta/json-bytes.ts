@@ -166,7 +166,7 @@ function writeArray(items: readonly unknown[]): void {
 
 function writeObject(object: Record<string, unknown>): void {
   if (isExact && !isPlain(object)) {
-    if (object instanceof ExactNumber) return writeByEngine(object);
+    if (object instanceof ExactNumber) return writeWithStringify(object);
     throw notJson;
   }
   const first = at - start;
@@ -227,17 +227,17 @@ function writeString(text: string): void {
   target[end++] = QUOTE;
   for (let i = 0; i < length; i++) {
     const unit = text.charCodeAt(i);
-    if (unit < SPACE || unit > TILDE || unit === QUOTE || unit === BACKSLASH) return writeByEngine(text);
+    if (unit < SPACE || unit > TILDE || unit === QUOTE || unit === BACKSLASH) return writeWithStringify(text);
     target[end++] = unit;
   }
   target[end++] = QUOTE;
   at = end;
 }
 
-const needsMore = /[^\x20\x21\x23-\x5b\x5d-\x7e]/;
+const needsEscaping = /[^\x20\x21\x23-\x5b\x5d-\x7e]/;
 
 function writeLong(text: string): void {
-  if (needsMore.test(text)) return writeByEngine(text);
+  if (needsEscaping.test(text)) return writeWithStringify(text);
   reserve(text.length + SLACK_BYTES);
   chunk[at++] = QUOTE;
   at += chunk.write(text, at, 'latin1');
@@ -253,7 +253,7 @@ export function writeAsGo(value: unknown): void {
 }
 
 /** Writes with JSON.stringify, which handles escapes and is faster for large values. */
-export function writeByEngine(value: unknown): void {
+export function writeWithStringify(value: unknown): void {
   const text = JSON.stringify(value);
   // Counting the bytes costs as much as writing them, so count only if the worst case doesn't fit.
   if (at + BYTES_PER_UNIT_MAX * text.length > chunk.length) reserve(Buffer.byteLength(text));

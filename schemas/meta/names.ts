@@ -1,6 +1,6 @@
 /** Name validation rules. Each returns Kubernetes' error messages, or a shared empty list if the name is valid. */
 
-const GOOD: readonly string[] = Object.freeze([]);
+const VALID: readonly string[] = Object.freeze([]);
 
 export type NameRule = (name: string) => readonly string[];
 
@@ -88,7 +88,7 @@ const CONFIG_KEY_MESSAGE = regexMessage(
 
 /** A DNS label of at most 63 bytes: names of namespaces, containers, volumes, … */
 export function dns1123Label(name: string): readonly string[] {
-  if (name.length <= 63 && label1123.test(name)) return GOOD;
+  if (name.length <= 63 && label1123.test(name)) return VALID;
   const messages = name.length > 63 ? [lengthMessage(63)] : [];
   if (!label1123.test(name)) messages.push(subdomain1123.test(name) ? 'must not contain dots' : LABEL_1123_MESSAGE);
   return messages;
@@ -96,7 +96,7 @@ export function dns1123Label(name: string): readonly string[] {
 
 /** A DNS name of at most 253 bytes: the names of most objects. */
 export function dns1123Subdomain(name: string): readonly string[] {
-  if (name.length <= 253 && subdomain1123.test(name)) return GOOD;
+  if (name.length <= 253 && subdomain1123.test(name)) return VALID;
   const messages = name.length > 253 ? [lengthMessage(253)] : [];
   if (!subdomain1123.test(name)) messages.push(SUBDOMAIN_MESSAGE);
   return messages;
@@ -104,7 +104,7 @@ export function dns1123Subdomain(name: string): readonly string[] {
 
 /** A DNS name that may contain underscores: search domains. */
 export function underscoredSubdomain(name: string): readonly string[] {
-  if (name.length <= 253 && underscored.test(name)) return GOOD;
+  if (name.length <= 253 && underscored.test(name)) return VALID;
   const messages = name.length > 253 ? [lengthMessage(253)] : [];
   if (!underscored.test(name)) messages.push(UNDERSCORED_MESSAGE);
   return messages;
@@ -112,7 +112,7 @@ export function underscoredSubdomain(name: string): readonly string[] {
 
 /** `*.example.com`: a host of an Ingress. */
 export function wildcardSubdomain(name: string): readonly string[] {
-  if (name.length <= 253 && wildcard1123.test(name)) return GOOD;
+  if (name.length <= 253 && wildcard1123.test(name)) return VALID;
   const messages = name.length > 253 ? [lengthMessage(253)] : [];
   if (!wildcard1123.test(name)) messages.push(WILDCARD_MESSAGE);
   return messages;
@@ -120,7 +120,7 @@ export function wildcardSubdomain(name: string): readonly string[] {
 
 /** A DNS label that begins with a letter: names of Services. */
 export function dns1035Label(name: string): readonly string[] {
-  if (name.length <= 63 && label1035.test(name)) return GOOD;
+  if (name.length <= 63 && label1035.test(name)) return VALID;
   const messages = name.length > 63 ? [lengthMessage(63)] : [];
   if (!label1035.test(name)) messages.push(LABEL_1035_MESSAGE);
   return messages;
@@ -131,12 +131,12 @@ const SLASH_OR_PERCENT = /[/%]/;
 /** A valid URL path segment: names of roles and bindings. */
 export function pathSegment(name: string): readonly string[] {
   if (name === '.' || name === '..') return [`may not be '${name}'`];
-  if (!SLASH_OR_PERCENT.test(name)) return GOOD;
+  if (!SLASH_OR_PERCENT.test(name)) return VALID;
   return ['/', '%'].filter((character) => name.includes(character)).map((found) => `may not contain '${found}'`);
 }
 
 function keyPart(name: string): readonly string[] {
-  if (name.length <= 63 && labelKeyPart.test(name)) return GOOD;
+  if (name.length <= 63 && labelKeyPart.test(name)) return VALID;
   const messages: string[] = [];
   if (name === '') messages.push('name part must be non-empty');
   else if (name.length > 63) messages.push(`name part ${lengthMessage(63)}`);
@@ -145,16 +145,16 @@ function keyPart(name: string): readonly string[] {
 }
 
 /** Valid label keys are cached, because they repeat across objects. */
-const goodKeys = new Set<string>();
-const GOOD_KEYS_MAX = 4_096;
+const validKeys = new Set<string>();
+const VALID_KEYS_MAX = 4_096;
 
 /** `[prefix/]name`: label keys, annotation keys (after lower-casing), finalizers, extended resources. */
 export function qualifiedName(name: string): readonly string[] {
-  if (goodKeys.has(name)) return GOOD;
+  if (validKeys.has(name)) return VALID;
   const messages = checkQualifiedName(name);
   if (messages.length === 0) {
-    if (goodKeys.size >= GOOD_KEYS_MAX) goodKeys.clear();
-    goodKeys.add(name);
+    if (validKeys.size >= VALID_KEYS_MAX) validKeys.clear();
+    validKeys.add(name);
   }
   return messages;
 }
@@ -175,7 +175,7 @@ function checkQualifiedName(name: string): readonly string[] {
 }
 
 export function labelValue(value: string): readonly string[] {
-  if (value === '' || (value.length <= 63 && labelKeyPart.test(value))) return GOOD;
+  if (value === '' || (value.length <= 63 && labelKeyPart.test(value))) return VALID;
   const messages = value.length > 63 ? [lengthMessage(63)] : [];
   if (!labelKeyPart.test(value)) messages.push(LABEL_VALUE_MESSAGE);
   return messages;
@@ -189,17 +189,17 @@ function dotsMessages(name: string): string[] {
 
 /** Keys of ConfigMaps and Secrets. */
 export function configMapKey(name: string): readonly string[] {
-  if (name.length <= 253 && name.charCodeAt(0) !== 46 && configKey.test(name)) return GOOD;
+  if (name.length <= 253 && name.charCodeAt(0) !== 46 && configKey.test(name)) return VALID;
   const messages = name.length > 253 ? [lengthMessage(253)] : [];
   if (!configKey.test(name)) messages.push(CONFIG_KEY_MESSAGE);
   messages.push(...dotsMessages(name));
-  return messages.length > 0 ? messages : GOOD;
+  return messages.length > 0 ? messages : VALID;
 }
 
 /** Names of environment variables, after the relaxed rules (printable ASCII without `=`). */
 export function envVarName(name: string): readonly string[] {
   if (name === '') return ['environment variable name must be non-empty'];
-  if (/^[\x20-\x3c\x3e-\x7e]+$/.test(name)) return GOOD;
+  if (/^[\x20-\x3c\x3e-\x7e]+$/.test(name)) return VALID;
   return ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
@@ -213,21 +213,21 @@ export function portName(name: string): readonly string[] {
   if (!/[a-z]/.test(name)) messages.push('must contain at least one letter (a-z)');
   if (name.includes('--')) messages.push('must not contain consecutive hyphens');
   if (name.startsWith('-') || name.endsWith('-')) messages.push('must not begin or end with a hyphen');
-  return messages.length > 0 ? messages : GOOD;
+  return messages.length > 0 ? messages : VALID;
 }
 
 export function portNumber(port: number): readonly string[] {
-  return port >= 1 && port <= 65535 && Number.isInteger(port) ? GOOD : [rangeMessage(1, 65535)];
+  return port >= 1 && port <= 65535 && Number.isInteger(port) ? VALID : [rangeMessage(1, 65535)];
 }
 
 export function httpHeaderName(name: string): readonly string[] {
-  if (httpHeader.test(name)) return GOOD;
+  if (httpHeader.test(name)) return VALID;
   const message = "a valid HTTP header must consist of alphanumeric characters or '-'";
   return [regexMessage(message, HTTP_HEADER, 'X-Header-Name')];
 }
 
 export function percent(text: string): readonly string[] {
-  if (percentText.test(text)) return GOOD;
+  if (percentText.test(text)) return VALID;
   const message = "a valid percent string must be a numeric string followed by an ending '%'";
   return [regexMessage(message, PERCENT, '1%', '93%')];
 }

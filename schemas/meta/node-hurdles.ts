@@ -1,7 +1,7 @@
 /** Lists the taints and labels that keep a pod off a node, in the form that placement explanations use. Pure. */
 import type { NodeTerm } from '../messages/auction.js';
 import type { Hurdle } from '../messages/placement.js';
-import { type Located, matchesTerm } from './node-terms.js';
+import { type LabeledNode, matchesTerm } from './node-terms.js';
 import type { Taint, Toleration } from './object.js';
 import { isTolerated } from './tolerations.js';
 
@@ -13,12 +13,12 @@ export function taintHurdles(taints: readonly Taint[], tolerations: readonly Tol
   }));
 }
 
-interface Wishes {
+interface NodeConstraints {
   readonly nodeSelector?: Readonly<Record<string, string>> | undefined;
   readonly requiredTerms?: readonly NodeTerm[] | undefined;
 }
 
-export function labelHurdles({ nodeSelector = {}, requiredTerms }: Wishes, node: Located): Hurdle[] {
+export function labelHurdles({ nodeSelector = {}, requiredTerms }: NodeConstraints, node: LabeledNode): Hurdle[] {
   const missing = Object.entries(nodeSelector).filter(([label, value]) => node.labels[label] !== value);
   const hurdles: Hurdle[] = missing.map(([label, value]) => ({ kind: 'label', what: `${label}=${value}` }));
   if (requiredTerms && !requiredTerms.some((term) => matchesTerm(term, node)))
@@ -37,8 +37,8 @@ function termsText(terms: readonly NodeTerm[]): string {
 }
 
 /** The hurdle of every node other than the one that the pod is pinned to. */
-export const otherThan = (node: string): Hurdle => ({ kind: 'label', what: `metadata.name In [${node}]` });
+export const pinnedToNodeHurdle = (node: string): Hurdle => ({ kind: 'label', what: `metadata.name In [${node}]` });
 
 /** Whether the hurdle is that the pod is pinned to another node, so that no change to this node would help. */
-export const isForOther = ({ kind, what }: Hurdle): boolean =>
+export const isPinnedToOtherNode = ({ kind, what }: Hurdle): boolean =>
   kind === 'label' && /^metadata\.name In \[\S+\]$/.test(what);

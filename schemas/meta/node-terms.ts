@@ -6,7 +6,7 @@ import { parseInteger } from '../go/numbers.js';
 import type { NodeExpression, NodeTerm } from '../messages/auction.js';
 import type { Labels } from './label-selector.js';
 
-export interface Located {
+export interface LabeledNode {
   readonly name: string;
   /** Must have no prototype if keys such as `constructor` can be looked up. */
   readonly labels: Labels;
@@ -15,7 +15,7 @@ export interface Located {
 /** Returns NaN, which fails every comparison, if the text is not an int64. */
 const integer = (text = ''): bigint | number => parseInteger(text) ?? Number.NaN;
 
-function holds({ operator, values = [] }: NodeExpression, actual: string | undefined): boolean {
+function matchesExpression({ operator, values = [] }: NodeExpression, actual: string | undefined): boolean {
   switch (operator) {
     case 'In':
       return actual !== undefined && values.includes(actual);
@@ -35,12 +35,14 @@ function holds({ operator, values = [] }: NodeExpression, actual: string | undef
 }
 
 /** An empty term matches nothing. */
-export function matchesTerm(term: NodeTerm, node: Located): boolean {
+export function matchesTerm(term: NodeTerm, node: LabeledNode): boolean {
   const { matchExpressions = [], matchFields = [] } = term;
   if (matchExpressions.length + matchFields.length === 0) return false;
   return (
-    matchExpressions.every((expression) => holds(expression, node.labels[expression.key])) &&
-    matchFields.every((expression) => holds(expression, expression.key === 'metadata.name' ? node.name : undefined))
+    matchExpressions.every((expression) => matchesExpression(expression, node.labels[expression.key])) &&
+    matchFields.every((expression) =>
+      matchesExpression(expression, expression.key === 'metadata.name' ? node.name : undefined),
+    )
   );
 }
 
@@ -48,5 +50,5 @@ export function matchesTerm(term: NodeTerm, node: Located): boolean {
  * Whether a volume with these node affinity terms is accessible from the node; always true without terms. As in
  * Kubernetes, only labels are matched, so a term that requires a node name matches no node.
  */
-export const isReachable = (terms: readonly NodeTerm[] | undefined, { labels }: Pick<Located, 'labels'>): boolean =>
+export const isReachable = (terms: readonly NodeTerm[] | undefined, { labels }: Pick<LabeledNode, 'labels'>): boolean =>
   terms === undefined || terms.some((term) => matchesTerm(term, { name: '', labels }));

@@ -146,12 +146,12 @@ export function splitKey(key: ObjectKey): { namespace: string | undefined; name:
 }
 
 /** An object's identity, owners and finalizers: all that garbage collection and namespace deletion need. */
-export interface Ties
+export interface OwnershipInfo
   extends Pick<ObjectMeta, 'namespace' | 'uid' | 'ownerReferences' | 'finalizers' | 'deletionTimestamp'> {
   readonly key: ObjectKey;
 }
 
-export function tiesOf(key: ObjectKey, metadata: ObjectMeta): Ties {
+export function ownershipInfoOf(key: ObjectKey, metadata: ObjectMeta): OwnershipInfo {
   const { namespace, uid, ownerReferences, finalizers, deletionTimestamp } = metadata;
   return { key, namespace, uid, ownerReferences, finalizers, deletionTimestamp };
 }

@@ -135,7 +135,7 @@ function mustParse(text: string | number): Quantity {
 }
 
 /** Returns Kubernetes' error message for an invalid quantity, or undefined for a valid one. */
-export function whyNoQuantity(text: string | number): string | undefined {
+export function findQuantityError(text: string | number): string | undefined {
   const quantity = quantityOf(text);
   return typeof quantity === 'string' ? quantity : undefined;
 }

@@ -3,13 +3,13 @@
  * 180 bytes, which every garbage collection traverses; these take 32. They differ in one way: once the collection
  * becomes empty, a running iteration does not see later additions.
  */
-const NOTHING: ReadonlyMap<never, never> = new Map<never, never>();
+const EMPTY: ReadonlyMap<never, never> = new Map<never, never>();
 
 export class SparseMap<K, V> implements ReadonlyMap<K, V> {
   #held: Map<K, V> | undefined;
 
   get #all(): ReadonlyMap<K, V> {
-    return this.#held ?? NOTHING;
+    return this.#held ?? EMPTY;
   }
 
   get size(): number {
@@ -87,6 +87,6 @@ export class SparseSet<T> implements Iterable<T> {
   }
 
   [Symbol.iterator](): Iterator<T> {
-    return (this.#held ?? NOTHING).keys();
+    return (this.#held ?? EMPTY).keys();
   }
 }

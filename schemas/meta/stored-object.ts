@@ -18,7 +18,7 @@ export class StoredObject {
   }
 
   /** Restores an instance after a serializing bus has reduced it to its fields. */
-  static revived(sent: Pick<StoredObject, 'bytes' | 'resourceVersion'>): StoredObject {
+  static revive(sent: Pick<StoredObject, 'bytes' | 'resourceVersion'>): StoredObject {
     return sent instanceof StoredObject ? sent : new StoredObject(sent.bytes, sent.resourceVersion);
   }
 

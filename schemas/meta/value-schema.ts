@@ -28,7 +28,7 @@ export interface ValueSchema {
   /**
    * The field exists even if unset (Go struct values and required fields), so it is never added or removed as a whole.
    */
-  readonly isAlwaysThere?: boolean;
+  readonly isAlwaysPresent?: boolean;
   /** For atomic values: the required JSON type, if the schema specifies one. */
   readonly json?: 'string' | 'number' | 'boolean' | 'list' | 'map';
   /** The schema of a list's items, if known. */

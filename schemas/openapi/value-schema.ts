@@ -49,7 +49,7 @@ const whole = (json: ValueSchema['json'], items?: ValueSchema): ValueSchema => (
 /** One field of a type. */
 class FieldValues implements ValueSchema {
   readonly isMap: boolean;
-  readonly isAlwaysThere: boolean;
+  readonly isAlwaysPresent: boolean;
   readonly json: ValueSchema['json'];
   #ownership: Ownership | undefined;
   #inner: ValueSchema | undefined;
@@ -57,7 +57,7 @@ class FieldValues implements ValueSchema {
 
   constructor(private readonly field: FieldShape) {
     this.isMap = field.shape === 'map' || field.shape === 'mapOfLists';
-    this.isAlwaysThere = field.required === true || field.always === true;
+    this.isAlwaysPresent = field.required === true || field.always === true;
     this.json = field.shape === 'list' ? 'list' : field.shape || field.ref ? 'map' : scalars[field.type ?? 'any'];
   }
 

@@ -5,7 +5,7 @@
 import { connect } from 'node:net';
 import type { Timer } from '../../runtime/process/clock.js';
 import { apiServiceObjects, readyEndpointsOf } from '../../schemas/kinds/core/api-service-objects.js';
-import type { BootstrapFacts } from '../../schemas/kinds/core/bootstrap-objects.js';
+import type { BootstrapConfig } from '../../schemas/kinds/core/bootstrap-objects.js';
 import type { KeeperParts } from '../control-plane/object-keeper.js';
 
 const CHECK_EVERY_MS = 5_000;
@@ -30,7 +30,7 @@ const acceptsConnections: Probe = (host, port) =>
 /** Does nothing for a gateway that pods cannot reach. Returns the function that stops it. */
 export function reconcileApiEndpoints(
   parts: Omit<KeeperParts, 'turn'>,
-  facts: BootstrapFacts,
+  facts: BootstrapConfig,
   probe = acceptsConnections,
 ): () => void {
   const { caches, clock, logger, ensure } = parts;

@@ -25,7 +25,7 @@ import { postJsonOver } from '../../runtime/webhooks/post-json.js';
 import { ProcessRights } from '../../admission/permissions/process-rights.js';
 import { RefusalBook } from '../../runtime/writes/refusal-book.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
-import { PEOPLE } from '../../schemas/kinds/access/people.js';
+import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
 import type { ApiGates } from './api-gates.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { joinHostPort, localHostOf } from '../../schemas/addresses/listen-address.js';
@@ -116,7 +116,7 @@ export async function serveApi(
   const server = apiServer(wiring, facts);
   await wiring.get(RemoteApis).start();
   await authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook));
-  await wiring.get(TypeCaches).of(PEOPLE.type); // Revocations must be loaded before the first request.
+  await wiring.get(TypeCaches).of(USER_REGISTRY.type); // Revocations must be loaded before the first request.
   const machineAddress = addressForPods();
   const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
   ends.push(() => server.stop());

@@ -3,7 +3,7 @@
  * `kubectl delete services --all`, because running pods still use the Service's address.
  */
 import { apiServiceObjects } from '../../schemas/kinds/core/api-service-objects.js';
-import type { BootstrapFacts } from '../../schemas/kinds/core/bootstrap-objects.js';
+import type { BootstrapConfig } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { type KeeperParts, keepObjects } from '../control-plane/object-keeper.js';
 
 const KEY = 'default/kubernetes';
@@ -11,11 +11,11 @@ const TYPES = ['services', 'endpointslices.discovery.k8s.io', 'endpoints'];
 
 export interface ApiServiceKeeper {
   /** Publishes the address at which the API listens for this machine's pods. */
-  publishPodListener(listener: NonNullable<BootstrapFacts['podListener']>): Promise<void>;
+  publishPodListener(listener: NonNullable<BootstrapConfig['podListener']>): Promise<void>;
   stop(): void;
 }
 
-export async function keepApiService(parts: KeeperParts, initial: BootstrapFacts): Promise<ApiServiceKeeper> {
+export async function keepApiService(parts: KeeperParts, initial: BootstrapConfig): Promise<ApiServiceKeeper> {
   let facts = initial;
   const stop = await keepObjects(parts, {
     types: TYPES,

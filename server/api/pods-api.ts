@@ -5,7 +5,7 @@
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import type { BootstrapFacts } from '../../schemas/kinds/core/bootstrap-objects.js';
+import type { BootstrapConfig } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { listen } from './api-server.js';
 import type { ApiServiceKeeper } from './api-service-keeper.js';
 import { tlsOf } from '../auth/served-certificates.js';
@@ -15,7 +15,7 @@ const usualPort = 6443;
 /** Resolves with the port, or with undefined if none could be opened. */
 export type OpenPodsApi = (address: string) => Promise<number | undefined>;
 
-type Listener = NonNullable<BootstrapFacts['podListener']>;
+type Listener = NonNullable<BootstrapConfig['podListener']>;
 
 /** `publish` is called with the listener's address once it is open. */
 export const podsApiOf =

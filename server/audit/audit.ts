@@ -7,7 +7,7 @@ import { AuditedApi } from '../../gateway/audit/audited-api.js';
 import { AuditedClient } from '../../gateway/audit/audited-client.js';
 import type { AuditSink } from '../../gateway/audit/audited-request.js';
 import type { AuditPolicy } from '../../schemas/audit/audit-policy.js';
-import { auditPolicy } from '../../schemas/audit/read-audit-policy.js';
+import { parseAuditPolicy } from '../../schemas/audit/read-audit-policy.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { Life } from '../process/process-ports.js';
 import type { Audit, AuditFlags } from './audit-flags.js';
@@ -17,7 +17,7 @@ import { AuditLosses } from './audit-losses.js';
 /** Throws an Error that names the file, with one line per problem. */
 export function readPolicy(file: string): AuditPolicy {
   try {
-    return auditPolicy(readSettings(readFileSync(file)));
+    return parseAuditPolicy(readSettings(readFileSync(file)));
   } catch (error) {
     throw new Error(`--audit-policy ${file}: ${(error as Error).message}`);
   }

@@ -4,7 +4,7 @@ import { IssuedTokens } from '../../gateway/access/jwt/issued-tokens.js';
 import type { GetJson } from '../../gateway/access/jwt/issuer-keys.js';
 import { ISSUER } from '../../gateway/access/service-account-claims.js';
 import { httpsCall } from '../../runtime/services/https-call.js';
-import { type AnonymousRules, authenticationConfiguration } from '../../schemas/access/read-authentication.js';
+import { type AnonymousRules, parseAuthenticationConfiguration } from '../../schemas/access/read-authentication.js';
 import { parseJson } from '../../schemas/encoding/parse-json.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
@@ -31,7 +31,7 @@ export async function authenticationOf(
   let anonymous: AnonymousRules | undefined;
   try {
     await followFile(file, life, async (bytes, isFirst) => {
-      const rules = authenticationConfiguration(readSettings(bytes), [...ownIssuers, ISSUER]);
+      const rules = parseAuthenticationConfiguration(readSettings(bytes), [...ownIssuers, ISSUER]);
       if (isFirst) anonymous = rules.anonymous;
       else if (!deepEqual(anonymous, rules.anonymous))
         throw new Error('anonymous: Forbidden: changed from initial configuration file');

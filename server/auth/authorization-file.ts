@@ -3,7 +3,7 @@ import { AllowAuthenticated, type Authorizer } from '../../gateway/access/author
 import { AuthorizerChain } from '../../gateway/access/authorizer-chain.js';
 import { WebhookAuthorizer } from '../../gateway/access/webhook-authorizer.js';
 import type { AuthorizerRules } from '../../schemas/access/authorizer-rules.js';
-import { authorizationConfiguration } from '../../schemas/access/read-authorization.js';
+import { parseAuthorizationConfiguration } from '../../schemas/access/read-authorization.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { Life } from '../process/process-ports.js';
 import { followFile } from '../process/followed-file.js';
@@ -43,7 +43,7 @@ export async function authorizersOf(
   let kept: readonly string[] = [];
   try {
     await followFile(file, life, (bytes, isFirst) => {
-      const rules = authorizationConfiguration(readSettings(bytes));
+      const rules = parseAuthorizationConfiguration(readSettings(bytes));
       const types = rules.flatMap(({ type }) => (type === 'Webhook' ? [] : type));
       const missing = kept.filter((type) => !types.some((one) => one === type));
       if (missing.length > 0) throw new Error(`missing required types: [${missing.join(' ')}]`);

@@ -10,7 +10,7 @@ import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
-import { PEOPLE } from '../../schemas/kinds/access/people.js';
+import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { openGates } from '../api/api-gates.js';
 import { type ApiFacts, serveApi } from '../api/api-server.js';
@@ -110,7 +110,7 @@ export async function startApi(
   await untilThere(life, () => wiring.get(RemoteApis).start());
   await untilThere(life, async () => facts.authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook)));
   const [caches, client] = [wiring.get(TypeCaches), wiring.clientFor('gateway')];
-  await untilThere(life, () => caches.of(PEOPLE.type));
+  await untilThere(life, () => caches.of(USER_REGISTRY.type));
   await untilThere(life, () => assertNoOtherRange6(caches, facts.serviceRange6));
   const ensure = (objects: readonly Draft[]) =>
     untilThere(life, () => ensureObjects(caches, client, objects).catch(laterIfBusy));

@@ -4,9 +4,9 @@
 import type { Draft, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { AlreadyExistsError, ConflictError } from '../../schemas/errors.js';
-import { relocated } from '../../schemas/kinds/core/api-service-objects.js';
+import { withApiAddresses } from '../../schemas/kinds/core/api-service-objects.js';
 import { type NewObject, withDialableServer } from '../../schemas/kinds/core/bootstrap-objects.js';
-import { reconciledRole } from '../../schemas/kinds/access/reconciled-role.js';
+import { reconcileDefaultRole } from '../../schemas/kinds/access/reconcile-default-role.js';
 import { reconciledFlow } from '../../schemas/kinds/flow-control/reconciled-flow.js';
 import { withSecondRange } from '../../schemas/kinds/networking/service-cidr.js';
 import { kindByGvk } from '../../schemas/kind-registry.js';
@@ -42,11 +42,11 @@ async function ensure(caches: ResourceCaches, client: ResourceClient, object: Dr
 }
 
 async function update(client: ResourceClient, type: string, existing: KubeObject, object: Draft): Promise<void> {
-  const role = reconciledRole(existing, object as NewObject);
+  const role = reconcileDefaultRole(existing, object as NewObject);
   const flow = reconciledFlow(existing, object);
   const ranges = withSecondRange(existing, object);
   const info = withDialableServer(existing, object as NewObject);
-  const wanted = [role, flow, ranges, info].find((one) => one !== existing) ?? relocated(existing, object);
+  const wanted = [role, flow, ranges, info].find((one) => one !== existing) ?? withApiAddresses(existing, object);
   if (wanted === existing) return;
   const { uid, resourceVersion } = existing.metadata;
   if (wanted !== object) {

@@ -13,7 +13,7 @@ import {
   type AgentRelay,
   type BusFault,
   chaosLimits,
-  type Done,
+  type ChaosResult,
   type ProcessReport,
 } from '../../schemas/messages/chaos.js';
 import type { ProcessPorts } from './process-ports.js';
@@ -95,17 +95,17 @@ export class ChaosDoor {
     return { ...this.identity, pid: process.pid, faults: this.#faults.active() };
   }
 
-  #fault(fault: BusFault): Done {
+  #fault(fault: BusFault): ChaosResult {
     this.#faults.add(fault);
     return this.#done(`${fault.effect} ${fault.subject}`);
   }
 
-  #calm(): Done {
+  #calm(): ChaosResult {
     const struck = this.#faults.calm().reduce((sum, fault) => sum + fault.struck, 0);
     return this.#done(`calm; ${struck} messages had been struck`);
   }
 
-  #kill(): Done {
+  #kill(): ChaosResult {
     setTimeout(() => process.kill(process.pid, 'SIGKILL'), replyGraceMs);
     return this.#done('killed');
   }
@@ -113,7 +113,7 @@ export class ChaosDoor {
   /**
    * Stops this process with SIGSTOP. A detached child sends SIGCONT, so it resumes even if the operator disconnects.
    */
-  #pause(forMs: number): Done {
+  #pause(forMs: number): ChaosResult {
     const wake = `setTimeout(() => process.kill(${process.pid}, 'SIGCONT'), ${forMs + replyGraceMs})`;
     const waker = spawn(process.execPath, ['-e', wake], { detached: true, stdio: 'ignore' });
     waker.unref();
@@ -128,7 +128,7 @@ export class ChaosDoor {
     return this.real.ask(nodeChaosSubject(stringIn(message, 'node')), ask);
   }
 
-  #done(what: string): Done {
+  #done(what: string): ChaosResult {
     return { isDone: true, what: `${this.identity.role} ${this.identity.name}: ${what}` };
   }
 }

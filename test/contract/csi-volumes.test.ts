@@ -10,7 +10,7 @@ import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { mountsBelow, unmountBelow } from '../../node-agent/volumes/mounts.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger as logger } from '../../runtime/process/logger.js';
-import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { DRIVER, FolderDriver } from '../harness/csi/folder-driver.js';
 import { KUBERNETES_DRIVER, KubernetesDriver, vendorsPrograms } from '../harness/csi/kubernetes-driver.js';
@@ -50,7 +50,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
   const folder = mkdtempSync('/tmp/troupe-csi-');
   const root = join(folder, 'kubelet');
   const driver = driverIn(root, join(folder, 'disks'));
-  const facts: { now: CsiFacts } = { now: { secrets: { stage: { key: 's' } }, claimedBytes: 2_000 } };
+  const facts: { now: CsiVolumeInfo } = { now: { secrets: { stage: { key: 's' } }, claimedBytes: 2_000 } };
   const told: { drivers?: ToldDrivers; grown: number } = { grown: 0 };
   const agents: NodePlugins[] = [];
   const sources: CsiSources = {

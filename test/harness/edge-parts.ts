@@ -6,8 +6,8 @@ import type { EdgeAction, EdgeTable } from '../../networking/proxy/edge-table.js
 import { type EdgeRequest, routeOf } from '../../networking/proxy/find-route.js';
 import { ingressPlan } from '../../networking/ingress/ingress-plan.js';
 import { edgeSecret } from '../../networking/ingress/ingress-sources.js';
-import { type IngressItem, ingressFeed } from '../../schemas/messages/edge-feeds.js';
-import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
+import { type IngressItem, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -25,7 +25,7 @@ export const aService = (item: Partial<ServiceItem> = {}): ServiceItem => ({
 });
 
 /** At 10.1.0.1, 10.1.0.2 … and port 3000. */
-export const theEnds = (service: string, count: number): EndsItem => ({
+export const theEnds = (service: string, count: number): EndpointSliceItem => ({
   service,
   family: 'IPv4',
   ports: [{ name: 'http', protocol: 'TCP', port: 3_000 }],
@@ -48,7 +48,7 @@ export function tlsData(host: string, atMs = Date.now()): Record<string, string>
 export interface EdgeWorld {
   readonly ingresses: Readonly<Record<string, IngressItem>>;
   readonly services?: Readonly<Record<string, ServiceItem>>;
-  readonly ends?: readonly EndsItem[];
+  readonly ends?: readonly EndpointSliceItem[];
   /** `data` of Secrets. */
   readonly secrets?: Readonly<Record<string, Record<string, string>>>;
 }

@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
 import type { EdgePlace } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
-import type { EndsItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from './debian-binary.js';
 import { anIngress, aService, edgeTable, planOf } from './edge-parts.js';
 import { type Answer, type Asked, EdgeStand } from './edge-stand.js';
@@ -78,7 +78,7 @@ export async function serveSite(t: ExecutionContext, { ingresses, secrets = {}, 
     ),
     services: mapValues(ports, () => aService()),
     ends: Object.entries(ports).map(
-      ([service, port]): EndsItem => ({
+      ([service, port]): EndpointSliceItem => ({
         service,
         family: 'IPv4',
         ports: [{ name: 'http', protocol: 'TCP', port }],

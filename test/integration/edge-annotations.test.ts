@@ -1,6 +1,6 @@
 /** Annotations of ingress-nginx, as requests through a real HAProxy meet them. */
 import test from 'ava';
-import type { EndsItem } from '../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from '../harness/debian-binary.js';
 import { anIngress, aService, edgeTable } from '../harness/edge-parts.js';
 import { type Answer, type Asked, EdgeStand, type End } from '../harness/edge-stand.js';
@@ -51,7 +51,7 @@ function run(program: string): void {
   test('annotations of ingress-nginx do over HTTP what they say', async (t) => {
     const stand = await EdgeStand.open(program);
     t.teardown(() => stand.close());
-    const endsOf = async (name: string): Promise<EndsItem> => {
+    const endsOf = async (name: string): Promise<EndpointSliceItem> => {
       const { address, port }: End = await stand.end(name);
       const ports = [{ name: 'http', protocol: 'TCP', port }] as const;
       return { service: `shop/${name}`, family: 'IPv4', ports, ends: [{ addresses: [address], ready: true }] };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { verifyBackup, backedUpSecrets } from '../../fleet/backup/backup-file.js';
-import { whyOtherFormat } from '../../schemas/release.js';
+import { findFormatMismatch } from '../../schemas/release.js';
 import { whyNoRedis } from '../harness/redis-server.js';
 import { aGateway } from '../unit/gateway/on-stage.js';
 import { allObjects } from './all-objects.js';
@@ -24,7 +24,7 @@ for (const release of releasesWithBackup)
     const file = path.join(folder, 'cluster.backup');
     writeFileSync(file, backupOf(release));
     const { metadata, storeOffset } = await verifyBackup(file);
-    t.is(whyOtherFormat(metadata.format!), undefined);
+    t.is(findFormatMismatch(metadata.format!), undefined);
     for (const name of backedUpSecrets) t.truthy(metadata.secrets[name], name);
 
     const store = path.join(folder, 'appendonlydir');

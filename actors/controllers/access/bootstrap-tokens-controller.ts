@@ -69,8 +69,8 @@ export class BootstrapTokensController implements Controller {
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     if (key === INFO) return this.#sign(client);
     const token = this.#tokens.get(key);
-    if (!token || token.endMs === Number.POSITIVE_INFINITY) return done;
-    const leftMs = token.endMs - this.#context.clock.now();
+    if (!token || token.expiresAtMs === Number.POSITIVE_INFINITY) return done;
+    const leftMs = token.expiresAtMs - this.#context.clock.now();
     if (leftMs > 0) return again(leftMs);
     await unlessGone(client.delete('secrets', key, { preconditions: { uid: token.uid } }));
     return done;
@@ -81,7 +81,9 @@ export class BootstrapTokensController implements Controller {
     if (!info) return done;
     const { kubeconfig, ...data } = (info['data'] ?? {}) as Readonly<Record<string, string>>;
     const nowMs = this.#context.clock.now();
-    const signing = kubeconfig ? [...this.#tokens.all()].filter(([, { signs, endMs }]) => signs && endMs > nowMs) : [];
+    const signing = kubeconfig
+      ? [...this.#tokens.all()].filter(([, { signs, expiresAtMs }]) => signs && expiresAtMs > nowMs)
+      : [];
     const wanted = new Map(
       signing.map(([, token]) => [`${SIGNATURE}${token.id}`, detachedSignature(kubeconfig!, token)]),
     );

@@ -19,7 +19,7 @@ import {
 import {
   checkOfSigner,
   KUBELET_CLIENT_SIGNER,
-  whyNoKubeletClient,
+  findKubeletClientCsrError,
 } from '../../../schemas/kinds/access/signer-checks.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { unlessGone } from '../write-errors.js';
@@ -114,7 +114,7 @@ export class CertificateController implements Controller {
     const { signerName, usages = [], username = '', uid, groups = [], extra } = request.spec;
     if (signerName !== KUBELET_CLIENT_SIGNER) return false;
     const requested = requestedCertificate(request.spec.request);
-    if (whyNoKubeletClient(requested, usages) !== undefined) return false;
+    if (findKubeletClientCsrError(requested, usages) !== undefined) return false;
     for (const [right, message] of APPROVALS) {
       if (right === 'selfnodeclient' && username !== requested.commonName) continue;
       if (!(await this.authority.mayBeKubelet({ name: username, uid, groups, extra }, right))) continue;

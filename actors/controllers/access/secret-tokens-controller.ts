@@ -7,7 +7,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { TOKEN_SECRET } from '../../../schemas/kinds/access/token-use.js';
-import { type KubeObject, keyOf, type ObjectKey, splitKey, type Ties } from '../../../schemas/meta/object.js';
+import { type KubeObject, keyOf, type ObjectKey, splitKey, type OwnershipInfo } from '../../../schemas/meta/object.js';
 import { objectsView } from '../object-view.js';
 import { unlessGone } from '../write-errors.js';
 
@@ -41,7 +41,7 @@ export class SecretTokensController implements Controller {
   readonly #ca: string;
   readonly #spec: ViewSpec<TokenSecret>;
   #secrets!: View<TokenSecret>;
-  #accounts!: View<Ties>;
+  #accounts!: View<OwnershipInfo>;
 
   constructor(
     private readonly tokens: SecretTokens,

@@ -7,7 +7,7 @@ import type {
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { compileExpression } from '../../../schemas/cel/compile-expression.js';
 import { typeOfObjects } from '../../../schemas/kinds/admission/object-type.js';
-import { compiledVariables, type PolicyVariables } from '../../../schemas/kinds/admission/policy-variables.js';
+import { compileVariables, type PolicyVariables } from '../../../schemas/kinds/admission/policy-variables.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 
@@ -20,7 +20,7 @@ export function typeWarnings(spec: IValidatingAdmissionPolicySpec, kinds: KindCa
     kinds.kinds.find((kind) => kind.kind === paramKind.kind && apiVersionOf(kind) === paramKind.apiVersion);
   const checked = namedKinds(spec, kinds).map((kind) => {
     const types = { object: typeOfObjects(kind), ...(params && { params: typeOfObjects(params) }) };
-    return { kind, variables: compiledVariables(variables, paramKind !== undefined, types) };
+    return { kind, variables: compileVariables(variables, paramKind !== undefined, types) };
   });
   const warningsOf = (fieldRef: string, text: string | undefined): IExpressionWarning[] => {
     const found = text ? checked.flatMap((one) => issuesOf(text, one)) : [];

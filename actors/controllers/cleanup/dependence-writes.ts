@@ -1,14 +1,14 @@
 /** The garbage collector's writes. All are idempotent, and a missing object is not an error. */
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { PropagationPolicy } from '../../../schemas/messages/resource.js';
-import type { KubeObject, Ties } from '../../../schemas/meta/object.js';
+import type { KubeObject, OwnershipInfo } from '../../../schemas/meta/object.js';
 import { unlessGone } from '../write-errors.js';
 import { sameOwners } from './dependence.js';
 
 /** An object from a view, with its type. */
 export interface Dependent {
   readonly type: string;
-  readonly item: Ties;
+  readonly item: OwnershipInfo;
 }
 
 type Metadata = KubeObject['metadata'];

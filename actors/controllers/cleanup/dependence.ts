@@ -1,20 +1,21 @@
 /** Predicates on owner references and finalizers, for garbage collection. Pure. */
 import type { PropagationPolicy } from '../../../schemas/messages/resource.js';
-import type { OwnerReference, Ties } from '../../../schemas/meta/object.js';
+import type { OwnerReference, OwnershipInfo } from '../../../schemas/meta/object.js';
 
 export const FOREGROUND = 'foregroundDeletion';
 export const ORPHAN = 'orphan';
 
-export const isTerminating = ({ deletionTimestamp }: Ties): boolean => deletionTimestamp !== undefined;
+export const isTerminating = ({ deletionTimestamp }: OwnershipInfo): boolean => deletionTimestamp !== undefined;
 
-export const holds = ({ finalizers }: Ties, finalizer: string): boolean => finalizers?.includes(finalizer) ?? false;
+export const holds = ({ finalizers }: OwnershipInfo, finalizer: string): boolean =>
+  finalizers?.includes(finalizer) ?? false;
 
 /** Whether the object has owners, or is terminating with an orphan or foreground finalizer. */
-export const isConcerned = (item: Ties): boolean =>
+export const isConcerned = (item: OwnershipInfo): boolean =>
   Boolean(item.ownerReferences?.length) || (isTerminating(item) && (holds(item, ORPHAN) || holds(item, FOREGROUND)));
 
 /** Whether a change is irrelevant to garbage collection. Most changes affect only the status. */
-export function isAsBefore(before: Ties, after: Ties): boolean {
+export function isAsBefore(before: OwnershipInfo, after: OwnershipInfo): boolean {
   return (
     before.uid === after.uid &&
     isTerminating(before) === isTerminating(after) &&
@@ -25,10 +26,10 @@ export function isAsBefore(before: Ties, after: Ties): boolean {
 }
 
 /** Whether the item blocks the owner's foreground deletion. */
-export const blocks = (item: Ties, ownerUid: string): boolean =>
+export const blocks = (item: OwnershipInfo, ownerUid: string): boolean =>
   item.ownerReferences?.some(({ uid, blockOwnerDeletion }) => uid === ownerUid && blockOwnerDeletion === true) ?? false;
 
-export function policyOf(item: Ties): PropagationPolicy {
+export function policyOf(item: OwnershipInfo): PropagationPolicy {
   if (holds(item, ORPHAN)) return 'Orphan';
   return holds(item, FOREGROUND) ? 'Foreground' : 'Background';
 }

@@ -3,7 +3,7 @@
  * `<type>|<key>`. An owner's absence is always confirmed by a fenced read, never inferred from a view.
  */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
-import type { ObjectKey, OwnerReference, Ties } from '../../../schemas/meta/object.js';
+import type { ObjectKey, OwnerReference, OwnershipInfo } from '../../../schemas/meta/object.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
@@ -28,7 +28,7 @@ export class GarbageCollector implements Controller {
   readonly name = 'generic-garbage-collector';
   readonly home = podsHome;
   readonly concurrency = 64;
-  readonly #views = new Map<string, View<Ties>>();
+  readonly #views = new Map<string, View<OwnershipInfo>>();
   readonly #states: OwnerStates;
   #context!: ControllerContext;
 
@@ -75,7 +75,7 @@ export class GarbageCollector implements Controller {
     }
   }
 
-  #changed(type: string, before: Ties | undefined, after: Ties | undefined): void {
+  #changed(type: string, before: OwnershipInfo | undefined, after: OwnershipInfo | undefined): void {
     if (before && before.uid !== after?.uid) {
       for (const { type: other, item } of this.#dependentsOf(before.uid)) this.#enqueue(other, item.key);
       this.#enqueueOwners(before);
@@ -92,7 +92,7 @@ export class GarbageCollector implements Controller {
   }
 
   /** Skips objects whose owners all exist. Deleting an owner enqueues its dependents again. */
-  #needsLook(item: Ties): boolean {
+  #needsLook(item: OwnershipInfo): boolean {
     return isConcerned(item) && (isTerminating(item) || !this.#states.areSeenSolid(item));
   }
 
@@ -100,7 +100,7 @@ export class GarbageCollector implements Controller {
     this.#context.enqueue(queueKey(type, key));
   }
 
-  #enqueueOwners({ ownerReferences, namespace }: Ties): void {
+  #enqueueOwners({ ownerReferences, namespace }: OwnershipInfo): void {
     for (const owner of ownerReferences ?? []) {
       const address = this.#states.addressOf(owner, namespace);
       if (address) this.#enqueue(address.type, address.key);
@@ -177,6 +177,6 @@ export class GarbageCollector implements Controller {
  * Detects a possible ownership cycle: a dependent of the item is itself waiting in foreground deletion, and the item
  * blocks an owner. The two must not block each other.
  */
-const isCircle = ({ ownerReferences = [] }: Ties, dependents: readonly Dependent[]): boolean =>
+const isCircle = ({ ownerReferences = [] }: OwnershipInfo, dependents: readonly Dependent[]): boolean =>
   dependents.some(({ item }) => isTerminating(item) && holds(item, FOREGROUND)) &&
   ownerReferences.some(({ blockOwnerDeletion }) => blockOwnerDeletion);

@@ -1,5 +1,5 @@
 /** Determines whether an owner exists, is gone, or is waiting for its dependents. */
-import { keyOf, type ObjectKey, type OwnerReference, type Ties } from '../../../schemas/meta/object.js';
+import { keyOf, type ObjectKey, type OwnerReference, type OwnershipInfo } from '../../../schemas/meta/object.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
@@ -16,7 +16,10 @@ interface Address {
 const GONE_MAX = 10_000;
 const FOREGROUND = 'foregroundDeletion';
 
-const stateOf = ({ deletionTimestamp, finalizers }: Pick<Ties, 'deletionTimestamp' | 'finalizers'>): OwnerState =>
+const stateOf = ({
+  deletionTimestamp,
+  finalizers,
+}: Pick<OwnershipInfo, 'deletionTimestamp' | 'finalizers'>): OwnerState =>
   deletionTimestamp !== undefined && finalizers?.includes(FOREGROUND) ? 'waiting' : 'solid';
 
 const isOutOfReach = ({ namespaced }: KindDefinition, namespace: string | undefined): boolean =>
@@ -37,7 +40,7 @@ export class OwnerStates {
 
   constructor(
     private readonly kinds: KindCatalog,
-    private readonly viewOf: (type: string) => View<Ties> | undefined,
+    private readonly viewOf: (type: string) => View<OwnershipInfo> | undefined,
   ) {}
 
   /**
@@ -57,7 +60,7 @@ export class OwnerStates {
   }
 
   /** Whether the views show that all owners exist. False is inconclusive. */
-  areSeenSolid({ ownerReferences = [], namespace }: Ties): boolean {
+  areSeenSolid({ ownerReferences = [], namespace }: OwnershipInfo): boolean {
     return ownerReferences.every((owner) => {
       const address = this.addressOf(owner, namespace);
       return address !== undefined && this.#seen(address, owner.uid) === 'solid';
@@ -70,7 +73,7 @@ export class OwnerStates {
   }
 
   /** An owner of an unknown kind counts as existing, because its absence cannot be confirmed. */
-  async of(owner: OwnerReference, dependent: Ties, client: ResourceClient): Promise<OwnerState> {
+  async of(owner: OwnerReference, dependent: OwnershipInfo, client: ResourceClient): Promise<OwnerState> {
     const address = this.addressOf(owner, dependent.namespace);
     if (!address) {
       const ended = this.#ended.get(`${owner.apiVersion.split('/')[0]}/${owner.kind}`);

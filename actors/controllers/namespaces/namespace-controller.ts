@@ -1,7 +1,7 @@
 /** Deletes a terminating namespace's contents, pods first (KEP-5080), and removes its finalizer once it is empty. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { customResourceDefinition } from '../../../schemas/custom/custom-resource-definition.js';
-import type { Condition, KubeObject, Namespace, ObjectKey, Ties } from '../../../schemas/meta/object.js';
+import type { Condition, KubeObject, Namespace, ObjectKey, OwnershipInfo } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
@@ -44,7 +44,7 @@ export class NamespaceController implements Controller {
   readonly #gone = new Map<string, number>();
   #context!: ControllerContext;
   #namespaces!: View<Namespace>;
-  #definitions!: View<Ties>;
+  #definitions!: View<OwnershipInfo>;
   #pods!: View<PodItem>;
 
   constructor(
@@ -130,7 +130,7 @@ export class NamespaceController implements Controller {
     return { instances, finalizers, failures };
   }
 
-  async #closedView(type: string, uid: string): Promise<View<Ties>> {
+  async #closedView(type: string, uid: string): Promise<View<OwnershipInfo>> {
     let closed = this.#closed.get(uid);
     if (!closed) this.#closed.set(uid, (closed = new Set()));
     if (!closed.has(type)) {
@@ -177,6 +177,6 @@ export class NamespaceController implements Controller {
 
 const isEmpty = ({ instances, failures }: Remains): boolean => instances.size === 0 && failures.length === 0;
 
-function remove(client: ResourceClient, type: string, { key, uid }: Ties): Promise<boolean> {
+function remove(client: ResourceClient, type: string, { key, uid }: OwnershipInfo): Promise<boolean> {
   return unlessGone(client.delete(type, key, { preconditions: { uid }, propagationPolicy: 'Background' }));
 }

@@ -12,7 +12,7 @@ import {
 } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { edgeOf } from '../../../networking/proxy/node-edge-condition.js';
-import { edgeNodeFeed } from '../../../schemas/messages/edge-node-feed.js';
+import { ingressProxyNodeFeed } from '../../../schemas/messages/ingress-proxy-node-feed.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
@@ -45,7 +45,12 @@ const nodesView: ViewSpec<SeenNode> = {
     const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status;
     const state = balancerNode(node) ? 'ready' : ready === 'Unknown' ? 'silent' : 'passed over';
     const hasEdgeProblem = 'problem' in (edgeOf(node) ?? {});
-    return { name: node.metadata.name, state, hasEdgeLabel: edgeNodeFeed.project(object) === true, hasEdgeProblem };
+    return {
+      name: node.metadata.name,
+      state,
+      hasEdgeLabel: ingressProxyNodeFeed.project(object) === true,
+      hasEdgeProblem,
+    };
   },
 };
 

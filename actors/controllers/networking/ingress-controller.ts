@@ -17,7 +17,7 @@ import { edgeSwitchIn } from '../../../networking/proxy/edge-record.js';
 import { addressesAt, type EdgeNode, isOwnStatus } from '../../../networking/ingress/ingress-status.js';
 import { servedClasses } from '../../../networking/ingress/served-classes.js';
 import { edgeClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
-import { type IngressClassItem, ingressClassFeed } from '../../../schemas/messages/edge-feeds.js';
+import { type IngressClassItem, ingressClassFeed } from '../../../schemas/messages/ingress-feeds.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { makeOnce } from '../class-made-once.js';

@@ -1,7 +1,7 @@
 /** Views of Ingresses and of the nodes that serve them. */
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ViewSpec } from '../../../runtime/views/view.js';
-import { type IngressItem, ingressFeed } from '../../../schemas/messages/edge-feeds.js';
+import { type IngressItem, ingressFeed } from '../../../schemas/messages/ingress-feeds.js';
 import { type EdgeNode, edgeNode } from '../../../networking/ingress/ingress-status.js';
 import type { KubeObject, Node } from '../../../schemas/meta/object.js';
 

@@ -10,7 +10,7 @@ import {
   keyOfObject,
   type ObjectKey,
   type Pod,
-  type Ties,
+  type OwnershipInfo,
   type Volume,
 } from '../../../schemas/meta/object.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
@@ -42,7 +42,7 @@ export class EphemeralClaimsController implements Controller {
   readonly concurrency = 10;
   #context!: ControllerContext;
   #pods!: View<Pod>;
-  #claims!: View<Ties>;
+  #claims!: View<OwnershipInfo>;
 
   async start(context: ControllerContext): Promise<void> {
     const { views } = context;

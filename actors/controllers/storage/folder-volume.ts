@@ -6,7 +6,7 @@ import {
   STANDS_IN_FOR,
 } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { PROVISIONED_BY, PROVISIONER } from '../../../schemas/kinds/storage/volume-annotations.js';
-import type { VolumeFolder } from '../../../schemas/messages/node-link.js';
+import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 import type {
   KubeObject,
   PersistentVolume,
@@ -36,7 +36,7 @@ export function whyNoFolder({ spec }: PersistentVolumeClaim): string | undefined
 }
 
 /** The volume is named after the claim's UID, which makes provisioning idempotent. */
-export function folderOf({ metadata }: PersistentVolumeClaim): VolumeFolder {
+export function folderOf({ metadata }: PersistentVolumeClaim): VolumeDirectory {
   return { volume: `pvc-${metadata.uid}`, namespace: metadata.namespace ?? '', claim: metadata.name };
 }
 

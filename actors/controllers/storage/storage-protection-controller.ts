@@ -4,7 +4,7 @@
  */
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../../schemas/kinds/storage/storage-admission.js';
-import type { KubeObject, ObjectKey, Pod, Ties } from '../../../schemas/meta/object.js';
+import type { KubeObject, ObjectKey, Pod, OwnershipInfo } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
@@ -55,7 +55,7 @@ const boundVolumesView: ViewSpec<true> = {
 abstract class ProtectionController implements Controller {
   abstract readonly name: string;
   readonly concurrency = 10;
-  #objects!: View<Ties>;
+  #objects!: View<OwnershipInfo>;
 
   constructor(
     private readonly type: string,

@@ -6,7 +6,7 @@
 import type { Bus } from '../../../bus/bus.js';
 import { nodeDownSubject, nodesSubject } from '../../../bus/subjects.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
+import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import type { FeedContent } from './feed-content.js';
 
 /** How long stale agents are collected, which also lets in-flight messages arrive. */
@@ -33,7 +33,7 @@ export class FeedRepair {
 
   /** Handles the position that a node reported in its heartbeat. */
   heard(node: string, position: string): void {
-    if (position === NOTHING_YET && !this.#isGathering) {
+    if (position === INITIAL_POSITION && !this.#isGathering) {
       // A new agent has nothing in flight, so it is served at once. Others in the same second are collected.
       this.#send(node, position);
       this.#gather();

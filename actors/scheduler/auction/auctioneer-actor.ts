@@ -8,8 +8,8 @@ import type {
   AuctioneerProtocol,
   AwardOutcome,
   Decline,
-  OutsideBinding,
-  TakingBack,
+  ExternalBinding,
+  RebindRequest,
 } from '../../../schemas/messages/auction.js';
 import type { Explanation, ExplainPlacement } from '../../../schemas/messages/placement.js';
 import type { Guard } from '../../../schemas/messages/resource.js';
@@ -389,7 +389,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     if (this.#unbound.get(pod.key)?.nominatedNode !== node) this.#cluster.release(pod);
   }
 
-  async bindOutside(binding: OutsideBinding): Promise<AwardOutcome> {
+  async bindOutside(binding: ExternalBinding): Promise<AwardOutcome> {
     await this.#holdEnded;
     return this.#bindToNode(binding);
   }
@@ -398,7 +398,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     return this.#explainer.explain(key);
   }
 
-  async takeBack({ key, uid, node, storeGeneration }: TakingBack): Promise<AwardOutcome> {
+  async takeBack({ key, uid, node, storeGeneration }: RebindRequest): Promise<AwardOutcome> {
     if (!(await this.#hold.allowsTakeBack(storeGeneration)))
       return { kind: 'refused', why: 'the store has not lost any commits recently' };
     const lost = await this.self.views.of(lostPodsView);
@@ -412,7 +412,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     return outcome;
   }
 
-  async #bindToNode(wanted: OutsideBinding, areRunning = false): Promise<AwardOutcome> {
+  async #bindToNode(wanted: ExternalBinding, areRunning = false): Promise<AwardOutcome> {
     const { request, identity, key, uid, node, binding } = wanted;
     const pool = this.#pools.of(node);
     if (!pool) return { kind: 'refused', why: `node ${JSON.stringify(node)} not found` };

@@ -14,7 +14,7 @@ import type {
   PodRequest,
   VictimsBid,
 } from '../../../schemas/messages/auction.js';
-import type { BidExplained, CallForExplanation } from '../../../schemas/messages/placement.js';
+import type { BidExplanation, CallForExplanation } from '../../../schemas/messages/placement.js';
 import type { Guard } from '../../../schemas/messages/resource.js';
 import { splitKey } from '../../../schemas/meta/object.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
@@ -162,7 +162,7 @@ export class BidderActor implements Actor, BidderProtocol {
     return { kind: 'bid', digest, ...placed };
   }
 
-  async explain(call: CallForExplanation): Promise<BidExplained> {
+  async explain(call: CallForExplanation): Promise<BidExplanation> {
     if (!(await this.#isReadyFor(call))) return { kind: 'unassigned' };
     const { request, rules, imageSpread, without, runsOn } = call;
     const [profile, images] = [this.#profileOf(request), podImages(request.images, imageSpread)];

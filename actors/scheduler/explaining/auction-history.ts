@@ -1,5 +1,5 @@
 /** Recent auctions, kept to explain placements. Bounded by the number of auctions and of pods; the oldest go first. */
-import type { AuctionHeld, PoolSaid } from '../../../schemas/messages/placement.js';
+import type { PastAuction, PoolResponse } from '../../../schemas/messages/placement.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { PoolBid } from '../auction/bid-round.js';
 import type { Pool } from '../auction/pools.js';
@@ -19,20 +19,20 @@ interface AuctionRecord {
   readonly atMs: number;
   readonly pods: number;
   readonly pools: number;
-  readonly asked: readonly PoolSaid[];
+  readonly asked: readonly PoolResponse[];
   readonly awarded: number;
   /** Pod UID → the node that it won, or undefined if it won none. */
   readonly places: ReadonlyMap<string, string | undefined>;
 }
 
-export const silentPool = ({ name, nodes }: Pool): PoolSaid => ({
+export const silentPool = ({ name, nodes }: Pool): PoolResponse => ({
   pool: name,
   nodes: nodes.size,
   said: 'silent',
   offers: 0,
 });
 
-function said({ pool, bid: { offers, decline } }: PoolBid): PoolSaid {
+function said({ pool, bid: { offers, decline } }: PoolBid): PoolResponse {
   const [best] = offers;
   return {
     pool: pool.name,
@@ -67,7 +67,7 @@ export class AuctionHistory {
   }
 
   /** Returns the latest auction that included the pod. */
-  of(uid: string): AuctionHeld | undefined {
+  of(uid: string): PastAuction | undefined {
     const held = this.#records.findLast(({ places }) => places.has(uid));
     if (!held) return undefined;
     const { atMs, places, ...summary } = held;

@@ -3,7 +3,7 @@
  * the ledger.
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
-import type { NodesExplained, Obstacle, ReasonCount, ScoredNode } from '../../../schemas/messages/placement.js';
+import type { NodesExplanation, Obstacle, ReasonCount, ScoredNode } from '../../../schemas/messages/placement.js';
 import type { Ledger, LedgerNode } from '../bidding/ledger.js';
 import type { PlacementQuery } from '../bidding/place.js';
 import { type Domains, domainsOf, type TopologyRules, pointsOf, checkTopology } from '../topology/topology-rules.js';
@@ -19,7 +19,7 @@ const OBSTACLES_MAX = 16;
 type ExplainQuery = Pick<PlacementQuery, 'request' | 'rules' | 'profile' | 'images'>;
 
 /** Evaluates one pod against all nodes of the ledger. */
-export function explainBid(ledger: Ledger, query: ExplainQuery, runsOn?: string): NodesExplained {
+export function explainBid(ledger: Ledger, query: ExplainQuery, runsOn?: string): NodesExplanation {
   const explained = new ExplanationBuilder(query);
   for (const node of ledger.nodes) explained.addNode(node, node.facts.name === runsOn);
   return explained.result();
@@ -105,7 +105,7 @@ class ExplanationBuilder {
     this.#obstacles.set(key, mergeObstacles(this.#obstacles.get(key), obstacle, this.query.request));
   }
 
-  result(): NodesExplained {
+  result(): NodesExplanation {
     return {
       nodes: this.#nodes,
       fitting: this.#fitting.length,
@@ -118,7 +118,7 @@ class ExplanationBuilder {
 }
 
 /** Merges the explanations of several pools. */
-export function mergeExplanations(all: readonly NodesExplained[], request: PodRequest): NodesExplained {
+export function mergeExplanations(all: readonly NodesExplanation[], request: PodRequest): NodesExplanation {
   const reasons = new Map<string, ReasonCount>();
   const obstacles = new Map<string, Obstacle>();
   for (const each of all) {

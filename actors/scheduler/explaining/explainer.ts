@@ -4,13 +4,13 @@
  */
 import type { DomainRules } from '../../../schemas/messages/auction.js';
 import type {
-  AuctionNow,
-  BidExplained,
+  HypotheticalAuction,
+  BidExplanation,
   CallForExplanation,
   Explanation,
-  NodesExplained,
-  PodStanding,
-  PoolSaid,
+  NodesExplanation,
+  PodSchedulingState,
+  PoolResponse,
 } from '../../../schemas/messages/placement.js';
 import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
@@ -30,7 +30,7 @@ export interface ExplainerDependencies extends RoundDependencies {
   readonly bound: View<BoundPod>;
 }
 
-type PoolAnswer = { readonly pool: Pool; readonly bid: NodesExplained | undefined };
+type PoolAnswer = { readonly pool: Pool; readonly bid: NodesExplanation | undefined };
 
 export class Explainer {
   constructor(private readonly dependencies: ExplainerDependencies) {}
@@ -66,7 +66,7 @@ export class Explainer {
     };
   }
 
-  #standingOf({ spec, status, metadata }: Pod, profiles: readonly string[]): PodStanding {
+  #standingOf({ spec, status, metadata }: Pod, profiles: readonly string[]): PodSchedulingState {
     if (metadata.deletionTimestamp !== undefined || isTerminalPhase(status?.phase)) return 'ended';
     if (!profiles.includes(spec.schedulerName ?? 'default-scheduler')) return 'foreign';
     if (spec.nodeName) return 'bound';
@@ -74,7 +74,7 @@ export class Explainer {
   }
 
   /** Runs a dry-run auction for the pod. Its `schedulerName` must name a configured profile. */
-  async now(pod: Pod, key: ObjectKey): Promise<AuctionNow> {
+  async now(pod: Pod, key: ObjectKey): Promise<HypotheticalAuction> {
     const { pools: manager } = this.dependencies;
     const incoming = unboundPodOf(pod, key);
     const pools = manager.all.filter(({ nodes }) => nodes.size > 0);
@@ -115,7 +115,7 @@ export class Explainer {
     const { pools: manager } = this.dependencies;
     if (!manager.isAssigned(pool)) return { pool, bid: undefined };
     try {
-      const bid: BidExplained = await manager.bidder(pool).explain(call, TIMEOUT_MS);
+      const bid: BidExplanation = await manager.bidder(pool).explain(call, TIMEOUT_MS);
       return { pool, bid: bid.kind === 'explained' ? bid : undefined };
     } catch {
       return { pool, bid: undefined };
@@ -123,7 +123,7 @@ export class Explainer {
   }
 }
 
-function summarizeAnswer({ pool, bid }: PoolAnswer): PoolSaid {
+function summarizeAnswer({ pool, bid }: PoolAnswer): PoolResponse {
   if (!bid) return silentPool(pool);
   const [best] = bid.best;
   return {

@@ -1,12 +1,12 @@
 /** The NodeAffinity filter: `nodeSelector` and required node affinity terms. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
-import { type Located, matchesTerm } from '../../../schemas/meta/node-terms.js';
+import { type LabeledNode, matchesTerm } from '../../../schemas/meta/node-terms.js';
 import { unresolvable, type FilterFailure } from './filter-failure.js';
 
 const NO_AFFINITY = unresolvable("node(s) didn't match Pod's node affinity/selector");
 
 export function checkRequiredNodeAffinity(
-  node: Located,
+  node: LabeledNode,
   { nodeSelector, requiredTerms }: Pick<PodRequest, 'nodeSelector' | 'requiredTerms'>,
 ): FilterFailure | undefined {
   for (const label in nodeSelector) if (node.labels[label] !== nodeSelector[label]) return NO_AFFINITY;

@@ -1,11 +1,11 @@
 /** The cost of a preemption offer, by kube-scheduler's criteria. */
-import type { Price } from '../../../schemas/messages/auction.js';
+import type { PreemptionCost } from '../../../schemas/messages/auction.js';
 import type { VictimSet } from './choose-victims.js';
 
 /** Makes every priority non-negative, so that an additional victim never lowers the sum. */
 const PRIORITY_OFFSET = 2 ** 31;
 
-export function priceOf({ victims, violations }: VictimSet): Price {
+export function priceOf({ victims, violations }: VictimSet): PreemptionCost {
   const highest = victims[0]?.priority ?? Number.MIN_SAFE_INTEGER;
   let sum = 0;
   let earliestStart = '~';
@@ -20,7 +20,7 @@ export function priceOf({ victims, violations }: VictimSet): Price {
  * Negative if `a` is cheaper. Compares, in order: budget violations, highest victim priority, sum of priorities, number
  * of victims, and start time (later is cheaper).
  */
-export function comparePrices(a: Price, b: Price): number {
+export function comparePrices(a: PreemptionCost, b: PreemptionCost): number {
   return (
     a.violations - b.violations ||
     a.highest - b.highest ||

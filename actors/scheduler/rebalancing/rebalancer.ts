@@ -3,7 +3,7 @@
  * constraints or is overfull. Their controllers recreate them, and the auction places the replacements. A pod is
  * evicted only if a dry-run auction finds a better node.
  */
-import type { AuctionNow } from '../../../schemas/messages/placement.js';
+import type { HypotheticalAuction } from '../../../schemas/messages/placement.js';
 import { type Pod, splitKey } from '../../../schemas/meta/object.js';
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { Timer } from '../../../runtime/process/clock.js';
@@ -158,7 +158,7 @@ export class Rebalancer {
   ): Promise<string | undefined> {
     const pod = (await this.dependencies.self.client.read('pods', key))?.object as Pod | undefined;
     if (pod?.metadata.uid !== uid || pod.spec.nodeName !== node) return undefined;
-    const now: AuctionNow = await this.dependencies.explainer.now(pod, key);
+    const now: HypotheticalAuction = await this.dependencies.explainer.now(pod, key);
     const [best] = now.best;
     if (!best || best.node === node || now.silentNodes > 0) return undefined;
     if (!isOverfull) return best.node;

@@ -2,7 +2,7 @@
  * Encodes which nodes of a pool cannot use a pod's volumes. Only the auctioneer knows the volumes, so it sends this to
  * the bidder with the call.
  */
-import type { BarredNodes } from '../../../schemas/messages/auction.js';
+import type { VolumeVerdicts } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
 import type { VolumeFilter } from './volume-users.js';
@@ -15,7 +15,7 @@ export function barredNodes(
   nodes: Iterable<string>,
   facts: ReadonlyMap<string, NodeFacts>,
   checkVolumes: VolumeFilter,
-): BarredNodes | undefined {
+): VolumeVerdicts | undefined {
   const groups = new Map<string, { readonly reasons: readonly string[]; readonly nodes: string[] }>();
   for (const name of nodes) {
     const node = facts.get(name);
@@ -34,7 +34,7 @@ export function barredNodes(
 }
 
 /** Decodes the message into a per-node filter for the bidder. */
-export function barredNodeFilter(barred: BarredNodes | undefined): (node: string) => FilterFailure | undefined {
+export function barredNodeFilter(barred: VolumeVerdicts | undefined): (node: string) => FilterFailure | undefined {
   if (!barred) return () => undefined;
   const failures = barred.verdicts.map((reasons): FilterFailure | undefined =>
     reasons.length === 0 ? undefined : { reasons, unresolvable: true },

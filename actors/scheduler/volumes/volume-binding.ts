@@ -2,7 +2,7 @@
  * The VolumeBinding and VolumeZone filters: whether a node can access a pod's volumes, and which volumes its unbound
  * claims would get there.
  */
-import { isReachable, type Located, matchesTerm } from '../../../schemas/meta/node-terms.js';
+import { isReachable, type LabeledNode, matchesTerm } from '../../../schemas/meta/node-terms.js';
 import type { CapacityFacts, ClaimFacts, ClassFacts, VolumeFacts } from './storage-facts.js';
 
 const NODE_AFFINITY_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
@@ -21,7 +21,7 @@ const ZONE_LABELS: Readonly<Record<string, string>> = {
 };
 
 /** A node with its resources other than CPU and memory. */
-interface StorageNode extends Located {
+interface StorageNode extends LabeledNode {
   readonly others?: Readonly<Record<string, number>>;
 }
 
@@ -68,7 +68,7 @@ export class FittingVolumes {
   }
 
   /** Returns the smallest volume that the node can access and whose name is not in `taken`. */
-  best(node: Located, taken: ReadonlySet<string>): VolumeFacts | undefined {
+  best(node: LabeledNode, taken: ReadonlySet<string>): VolumeFacts | undefined {
     const isGood = (volume: VolumeFacts) => !taken.has(volume.name) && isReachable(volume.terms, node);
     const own = this.#byHost.get(node.labels[HOSTNAME] ?? '')?.find(isGood);
     const other = this.#others.find(isGood);
@@ -133,7 +133,7 @@ export function checkVolumeBinding({ bound, unbound }: PodStorage, node: Storage
  */
 export function checkVolumeZone(
   volumes: readonly (VolumeFacts | undefined)[],
-  { labels }: Located,
+  { labels }: LabeledNode,
 ): string | undefined {
   if (!Object.keys(ZONE_LABELS).some((key) => labels[key] !== undefined)) return undefined;
   for (const volume of volumes) {

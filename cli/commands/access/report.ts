@@ -1,6 +1,6 @@
 /** `troupe access report`: merges the would-be denials that each process recorded into one table. */
 import { isEnforced } from '../../../schemas/kinds/core/enforcement.js';
-import { ACCESS_REPORT, type AccessReport, type ReportedRefusal } from '../../../schemas/messages/access-report.js';
+import { ACCESS_REPORT, type AccessReport, type ReportedDenial } from '../../../schemas/messages/access-report.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
@@ -40,7 +40,7 @@ export async function reported(client: ClusterClient): Promise<AccessReport> {
 }
 
 export function merged(reports: readonly AccessReport[]): AccessReport {
-  const rows = new Map<string, ReportedRefusal>();
+  const rows = new Map<string, ReportedDenial>();
   for (const refusal of reports.flatMap(({ refusals }) => refusals)) {
     const key = JSON.stringify([refusal.who, refusal.what, refusal.why]);
     const { count, last } = rows.get(key) ?? { count: 0, last: '' };

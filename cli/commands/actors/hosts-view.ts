@@ -1,5 +1,5 @@
 /** Formats the host reports for `troupe actors`: tables of hosts, actor types and long-lived actors. */
-import type { HostReport, LivingReport, ShardReport, TypeReport } from '../../../schemas/messages/admin.js';
+import type { HostReport, RunningActorReport, ShardReport, TypeReport } from '../../../schemas/messages/admin.js';
 import { columnsOf } from '../../output/table.js';
 import type { HostsSnapshot } from './operator.js';
 
@@ -109,7 +109,7 @@ function activeActorRow({
   waiting,
   restarts,
   lastError,
-}: LivingReport & { host: string; epoch: number }) {
+}: RunningActorReport & { host: string; epoch: number }) {
   const error = lastError?.split('\n')[0] ?? '<none>';
   return [address, host, String(epoch), String(waiting), String(restarts), error.slice(0, 100)];
 }

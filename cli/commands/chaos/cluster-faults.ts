@@ -4,7 +4,7 @@
 import { AskTimeoutError } from '../../../bus/bus.js';
 import { chaosAgentsSubject, chaosProcessSubject, chaosSubject } from '../../../bus/subjects.js';
 import type { HostReport } from '../../../schemas/messages/admin.js';
-import type { AgentRelay, BusFault, Done, ProcessReport } from '../../../schemas/messages/chaos.js';
+import type { AgentRelay, BusFault, ChaosResult, ProcessReport } from '../../../schemas/messages/chaos.js';
 import { isNoResponder, type Operator } from '../actors/operator.js';
 import type { Action, KillTarget, PauseTarget } from './actions.js';
 import { ChaosError } from './chaos-error.js';
@@ -78,7 +78,7 @@ export class ClusterFaults {
   /** Clears the bus faults in all processes. */
   async calm(): Promise<string[]> {
     const [done, agents] = await Promise.all([
-      this.operator.gather<Done>(chaosSubject, 'calm', {}, processesMax, listenMs),
+      this.operator.gather<ChaosResult>(chaosSubject, 'calm', {}, processesMax, listenMs),
       this.#sendToAllAgents('calm', {}),
     ]);
     return [...done, ...agents].map(({ what }) => what).sort();
@@ -87,16 +87,16 @@ export class ClusterFaults {
   async #busFault(fault: BusFault): Promise<Outcome> {
     await this.processes();
     const [done, agents] = await Promise.all([
-      this.operator.gather<Done>(chaosSubject, 'fault', fault, processesMax, listenMs),
+      this.operator.gather<ChaosResult>(chaosSubject, 'fault', fault, processesMax, listenMs),
       this.#sendToAllAgents('fault', fault),
     ]);
     return { what: 'bus', name: fault.subject, lines: [...done, ...agents].map(({ what }) => what).sort() };
   }
 
-  async #sendToAllAgents(method: AgentRelay['method'], message: unknown): Promise<Done[]> {
+  async #sendToAllAgents(method: AgentRelay['method'], message: unknown): Promise<ChaosResult[]> {
     const agents = [...(await this.agents()).keys()];
     const done = await Promise.all(
-      agents.map((node) => this.#relay<Done>(node, method, message).catch(() => undefined)),
+      agents.map((node) => this.#relay<ChaosResult>(node, method, message).catch(() => undefined)),
     );
     return done.filter((one) => one !== undefined);
   }
@@ -106,7 +106,7 @@ export class ClusterFaults {
     const name = pick(available, select, role, this.random);
     if (essentialRoles.includes(role) && available.length < 2)
       throw new ChaosError(`${role} ${name} is left alone: no other ${role} that takes faults is there`);
-    const done = await this.#request<Done>(chaosProcessSubject(`${role}_${name}`), method, message);
+    const done = await this.#request<ChaosResult>(chaosProcessSubject(`${role}_${name}`), method, message);
     return { what: role, name, lines: [done.what] };
   }
 
@@ -120,7 +120,7 @@ export class ClusterFaults {
       this.random,
     );
     const node = [...agents].find(([, { name }]) => name === chosen)?.[0] ?? chosen;
-    const done = await this.#relay<Done>(node, method, message);
+    const done = await this.#relay<ChaosResult>(node, method, message);
     return { what: 'agent', name: chosen, lines: [done.what] };
   }
 
@@ -153,7 +153,7 @@ export class ClusterFaults {
     const hosts = (await this.processes()).filter(({ role }) => role === 'host');
     const done = await Promise.all(
       hosts.map(({ name }) =>
-        this.#request<Done>(chaosProcessSubject(`host_${name}`), method, message).catch(() => undefined),
+        this.#request<ChaosResult>(chaosProcessSubject(`host_${name}`), method, message).catch(() => undefined),
       ),
     );
     const lines = done.flatMap((one) => (one?.isDone ? [one.what] : []));

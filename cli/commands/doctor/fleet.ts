@@ -1,7 +1,7 @@
 /** The checks of `troupe doctor` for a machine of a fleet. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { type Fleet, ownControl } from '../../../schemas/fleet/machines.js';
+import { type Fleet, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { fetchFleetFacts } from '../../../fleet/join/join-client.js';
 import type { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
@@ -33,7 +33,7 @@ export async function fleetFindings(folder: FleetDirectory): Promise<Finding[]> 
     await reachabilityFinding(folder, fleet),
     ...fileFindings(folder),
   ];
-  if (!ownControl(fleet)) return local;
+  if (!localControlPlaneNode(fleet)) return local;
   const encryption = encryptionConfigOf(folder);
   const audit = folder.readSettings().flags['--audit-policy']?.at(-1);
   const flags = {

@@ -4,7 +4,7 @@ import { type Place, placesOf } from '../../../actors/controllers/workloads/daem
 import { type PodItem, podsView } from '../../../actors/controllers/pod-view.js';
 import { type NodeItem, nodesView } from '../../../actors/controllers/node-view.js';
 import type { Hurdle, Obstacle } from '../../../schemas/messages/placement.js';
-import { labelHurdles, otherThan, taintHurdles } from '../../../schemas/meta/node-hurdles.js';
+import { labelHurdles, pinnedToNodeHurdle, taintHurdles } from '../../../schemas/meta/node-hurdles.js';
 import { controllerOf, type DaemonSet, keyOfObject, type Node, type Pod } from '../../../schemas/meta/object.js';
 
 export interface DaemonPlacement {
@@ -54,7 +54,7 @@ function hurdlesOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem):
   const { nodeName, nodeSelector, affinity, tolerations = [] } = spec ?? {};
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return [
-    ...(nodeName && nodeName !== node.name ? [otherThan(nodeName)] : []),
+    ...(nodeName && nodeName !== node.name ? [pinnedToNodeHurdle(nodeName)] : []),
     ...taintHurdles(node.taints, tolerations),
     ...labelHurdles({ nodeSelector, requiredTerms: required?.nodeSelectorTerms }, node),
   ];

@@ -2,7 +2,7 @@
  * `troupe explain-placement`: shows why a pod is on its node or pending, by querying the auctioneer through the API.
  * For a DaemonSet, it shows which nodes have no pod and why.
  */
-import type { PlacementExplained } from '../../../schemas/messages/placement.js';
+import type { PlacementExplanation } from '../../../schemas/messages/placement.js';
 import type { DaemonSet, KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { daemonPlacement } from './daemon-placement.js';
@@ -62,7 +62,7 @@ async function explainDaemonSet(client: ClusterClient, name: string, namespace: 
   return { explained, lines: daemonLines(explained) };
 }
 
-async function read(client: ClusterClient, name: string, namespace: string): Promise<PlacementExplained> {
+async function read(client: ClusterClient, name: string, namespace: string): Promise<PlacementExplanation> {
   const [where, pod] = [namespace, name].map(encodeURIComponent);
   try {
     return await client.get(`/api/v1/namespaces/${where}/pods/${pod}/placement`);

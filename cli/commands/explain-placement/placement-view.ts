@@ -1,17 +1,17 @@
 /** Formats the explanation of a pod's placement as text. */
 import type {
-  AuctionHeld,
-  AuctionNow,
-  PlacementExplained,
-  PoolSaid,
+  PastAuction,
+  HypotheticalAuction,
+  PlacementExplanation,
+  PoolResponse,
   ScoredNode,
 } from '../../../schemas/messages/placement.js';
-import { isForOther } from '../../../schemas/meta/node-hurdles.js';
+import { isPinnedToOtherNode } from '../../../schemas/meta/node-hurdles.js';
 import { columnsOf } from '../../output/table.js';
 import { requestsText } from './amounts.js';
 import { namesText, remedyRows } from './remedies.js';
 
-type Shown = Omit<PlacementExplained, 'kind'>;
+type Shown = Omit<PlacementExplanation, 'kind'>;
 
 const poolsShownMax = 10;
 
@@ -54,7 +54,7 @@ function statusText({ standing, node, message, schedulerName, profiles, held }: 
   }
 }
 
-function lastAuctionLines({ at, pods, pools, asked, awarded, node }: AuctionHeld): string[] {
+function lastAuctionLines({ at, pods, pools, asked, awarded, node }: PastAuction): string[] {
   const alike = pods === 1 ? 'of this pod alone' : `of ${pods} equal pods, ${awarded} of which got places`;
   const outcome = node ? `this one was awarded ${node}` : 'nobody took this one';
   return [
@@ -63,7 +63,7 @@ function lastAuctionLines({ at, pods, pools, asked, awarded, node }: AuctionHeld
   ];
 }
 
-function dryRunLines(shown: Shown, now: AuctionNow): string[] {
+function dryRunLines(shown: Shown, now: HypotheticalAuction): string[] {
   const { nodes, silentNodes, fitting, pools } = now;
   const silent = silentNodes > 0 ? `, and nobody speaks for ${counted(silentNodes, 'other')} now` : '';
   const without = shown.standing === 'bound' ? ', had it no place yet' : '';
@@ -78,8 +78,8 @@ function dryRunLines(shown: Shown, now: AuctionNow): string[] {
 const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
 
 /** Lists the pools that did not answer first, then the others by their best score. */
-function poolLines(pools: readonly PoolSaid[], offers: string, best = 'BEST'): string[] {
-  const worth = (pool: PoolSaid) => (pool.said === 'silent' ? Number.POSITIVE_INFINITY : (pool.best ?? -1));
+function poolLines(pools: readonly PoolResponse[], offers: string, best = 'BEST'): string[] {
+  const worth = (pool: PoolResponse) => (pool.said === 'silent' ? Number.POSITIVE_INFINITY : (pool.best ?? -1));
   const sorted = pools.toSorted((a, b) => worth(b) - worth(a) || (a.pool < b.pool ? -1 : 1));
   const rows = sorted.slice(0, poolsShownMax).map(poolRow);
   const more = pools.length - rows.length;
@@ -89,7 +89,7 @@ function poolLines(pools: readonly PoolSaid[], offers: string, best = 'BEST'): s
   ]);
 }
 
-function poolRow({ pool, nodes, said, offers, best, reasons = {} }: PoolSaid): string[] {
+function poolRow({ pool, nodes, said, offers, best, reasons = {} }: PoolResponse): string[] {
   const declined = Object.entries(reasons).map(([reason, count]) => `${count} ${reason}`);
   const text = said === 'silent' ? 'no answer: its bidder has no owner now, or is being started' : declined.join(', ');
   return [pool, String(nodes), said === 'silent' ? '?' : String(offers), points(best), text];
@@ -98,7 +98,7 @@ function poolRow({ pool, nodes, said, offers, best, reasons = {} }: PoolSaid): s
 const points = (value: number | undefined): string => (value === undefined ? '-' : value.toFixed(1));
 
 /** Plugins whose scores differ between nodes get a column. The others are summarized in one line. */
-function scoreLines({ node, weights = {} }: Shown, { best, runsOn }: AuctionNow): string[] {
+function scoreLines({ node, weights = {} }: Shown, { best, runsOn }: HypotheticalAuction): string[] {
   if (best.length === 0) return [];
   const isListed = !runsOn || best.some((each) => each.node === runsOn.node);
   const shown = isListed ? best : [...best, runsOn];
@@ -122,11 +122,11 @@ function scoreLines({ node, weights = {} }: Shown, { best, runsOn }: AuctionNow)
   ];
 }
 
-function declineLines({ reasons, obstacles: all, fitting, nodes, silentNodes }: AuctionNow): string[] {
+function declineLines({ reasons, obstacles: all, fitting, nodes, silentNodes }: HypotheticalAuction): string[] {
   if (reasons.length === 0) return nodes + silentNodes === 0 ? ['The cluster has no nodes.'] : [];
   const rows = reasons.map((count) => [String(count.nodes), count.reason, namesText(count)]);
-  const other = all.flatMap(({ hurdles }) => hurdles).find(isForOther);
-  const obstacles = all.filter(({ hurdles }) => !hurdles.some(isForOther));
+  const other = all.flatMap(({ hurdles }) => hurdles).find(isPinnedToOtherNode);
+  const obstacles = all.filter(({ hurdles }) => !hurdles.some(isPinnedToOtherNode));
   const change =
     fitting > 0 ? 'What these nodes would need to take it too:' : 'What would have to change; any line is enough:';
   return [

@@ -1,7 +1,7 @@
 /** `troupe certs`: shows when the certificates in use expire, and what renews them. */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { ownControl } from '../../../schemas/fleet/machines.js';
+import { localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
@@ -44,7 +44,7 @@ async function collectCertificates(options: CertsOptions): Promise<readonly Obse
   const fleet = folder.read();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) process.stderr.write(`${lostAddress}\n`);
-  const isControl = ownControl(fleet) !== undefined;
+  const isControl = localControlPlaneNode(fleet) !== undefined;
   return [
     ...(isControl ? await collectApiCertificates({ kubeconfig: folder.kubeconfig }) : []),
     ...(await fleetCertificates(folder)),

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import type { MachineRecord } from '../../../schemas/fleet/machine-record.js';
-import { CONTROL_MACHINES_MAX } from '../../../schemas/fleet/machines.js';
+import { CONTROL_PLANE_NODES_MAX } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import type { ApiObject } from '../../../client/session.js';
 import { columnsOf } from '../../output/table.js';
@@ -48,7 +48,7 @@ export async function printJoinToken(
   const wanted = { ...options, isControl: options.control };
   process.stdout.write(`${await withCluster(options, (records) => createJoinCommand(records, options, wanted))}\n`);
   const warning =
-    options.control && availabilityWarning(new FleetDirectory(options.fleet).read(), CONTROL_MACHINES_MAX);
+    options.control && availabilityWarning(new FleetDirectory(options.fleet).read(), CONTROL_PLANE_NODES_MAX);
   if (warning) process.stderr.write(`Warning: ${warning}.\n`);
 }
 

@@ -1,5 +1,5 @@
 /** `troupe settings` and `troupe settings get`. */
-import { ownControl } from '../../../schemas/fleet/machines.js';
+import { localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
@@ -13,7 +13,7 @@ export async function listSettings(options: MachinesOptions): Promise<void> {
   const folder = new FleetDirectory(options.fleet);
   const fleet = folder.read();
   const { revision, flags, files, machineFlags } = folder.readSettings();
-  const isControl = ownControl(fleet) !== undefined;
+  const isControl = localControlPlaneNode(fleet) !== undefined;
   const records = isControl ? folder.readMachines() : [{ name: fleet.machine, settings: machineFlags }];
   const machines = Object.fromEntries(records.flatMap(({ name, settings }) => (settings ? [[name, settings]] : [])));
   const states = isControl ? await nodeStates(folder) : [];

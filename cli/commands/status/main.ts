@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { FLEET_FILE, hasKeepers, ownControl } from '../../../schemas/fleet/machines.js';
+import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
@@ -81,8 +81,8 @@ function stoppedFleet(wanted: string | undefined): string[] {
 
 async function fleetStatusOf({ folder, fleet, pid, runtime, since }: RunningFleet): Promise<ClusterStatus> {
   const { cluster, machine, data, ports } = fleet;
-  const own = ownControl(fleet);
-  const { address } = (hasKeepers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
+  const own = localControlPlaneNode(fleet);
+  const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
   const nodes = own && (await nodesInTime({ kubeconfig: folder.kubeconfig }));
   return {
     folder: data,

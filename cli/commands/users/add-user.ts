@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
-import { type Person, personKey } from '../../../schemas/kinds/access/people.js';
+import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
 import { commandLine, shellWord, shownPath } from '../../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { issueCertificate, type Issued, type Wanted } from './issued-certificate.js';
@@ -25,7 +25,7 @@ export async function addUser(name: string, options: AddOptions): Promise<void> 
   if (existsSync(file)) throw new Error(`${file} already exists: remove it, or choose another path with --out FILE`);
   const client = await ClusterClient.connect(options);
   try {
-    const known = (await readPeople(client)).get(personKey(name));
+    const known = (await readPeople(client)).get(registeredUserKey(name));
     const groups = options.group ?? (options.renew ? known?.groups : undefined) ?? [];
     if (known?.until !== undefined && !options.renew) throw new Error(whyKnown(known, options));
     const wanted = { name, groups, days: options.days };
@@ -41,10 +41,14 @@ export async function addUser(name: string, options: AddOptions): Promise<void> 
   }
 }
 
-const whyKnown = ({ name, until = '' }: Person, place: ConnectOptions): string =>
+const whyKnown = ({ name, until = '' }: RegisteredUser, place: ConnectOptions): string =>
   `user ${name} already exists, with a certificate that expires on ${until.slice(0, 10)}. To issue another certificate, run ${userLine(['add', name, '--renew'], place)}. To revoke the existing one, run ${userLine(['remove', name], place)}`;
 
-async function acceptedCertificate(client: ClusterClient, wanted: Wanted, known: Person | undefined): Promise<Issued> {
+async function acceptedCertificate(
+  client: ClusterClient,
+  wanted: Wanted,
+  known: RegisteredUser | undefined,
+): Promise<Issued> {
   const refusedBeforeMs = Date.parse(known?.refusedBefore ?? '') || 0;
   for (let i = 0; i < TRIES; i++) {
     const issued = await issueCertificate(client, wanted);

@@ -6,7 +6,7 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CertificateAndKey } from '../../../gateway/access/certificate.js';
 import { makeSigningRequest } from '../../../gateway/access/signing-request.js';
-import { BACKDATED_MS } from '../../../schemas/kinds/access/people.js';
+import { BACKDATED_MS } from '../../../schemas/kinds/access/user-registry.js';
 import { CLIENT_SIGNER } from '../../../schemas/kinds/access/signer-checks.js';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';

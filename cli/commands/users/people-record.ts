@@ -1,18 +1,18 @@
 /** Reads and writes the ConfigMap in which `troupe user` records users and revoked certificates. */
 import {
   CERTIFICATE_LIFE_MAX_MS,
-  isForgotten,
-  PEOPLE,
-  PEOPLE_MAX,
-  peopleIn,
-  type Person,
-  personKey,
-} from '../../../schemas/kinds/access/people.js';
+  isRevocationExpired,
+  USER_REGISTRY,
+  REGISTERED_USERS_MAX,
+  readRegisteredUsers,
+  type RegisteredUser,
+  registeredUserKey,
+} from '../../../schemas/kinds/access/user-registry.js';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
 
-const MAPS = `/api/v1/namespaces/${PEOPLE.namespace}/configmaps`;
-const MAP = `${MAPS}/${PEOPLE.name}`;
+const MAPS = `/api/v1/namespaces/${USER_REGISTRY.namespace}/configmaps`;
+const MAP = `${MAPS}/${USER_REGISTRY.name}`;
 const description =
   'Users with client certificates, and the revocation times of removed users. Managed by `troupe user`.';
 
@@ -25,9 +25,9 @@ export async function clusterTimeMs(client: ClusterClient): Promise<number> {
   return Date.parse(answer.headers.date ?? '') || Date.now();
 }
 
-export async function readPeople(client: ClusterClient): Promise<ReadonlyMap<string, Person>> {
+export async function readPeople(client: ClusterClient): Promise<ReadonlyMap<string, RegisteredUser>> {
   try {
-    return peopleIn(await client.get<ApiObject>(MAP));
+    return readRegisteredUsers(await client.get<ApiObject>(MAP));
   } catch (error) {
     if (isCode(error, 404)) return new Map();
     throw error;
@@ -38,13 +38,13 @@ export async function readPeople(client: ClusterClient): Promise<ReadonlyMap<str
  * Writes one user's entry with a merge patch, so that concurrent writers do not conflict. Also drops removed users
  * whose certificates have all expired.
  */
-export async function writePerson(client: ClusterClient, person: Person, nowMs: number): Promise<void> {
+export async function writePerson(client: ClusterClient, person: RegisteredUser, nowMs: number): Promise<void> {
   const people = await readPeople(client);
-  const key = personKey(person.name);
-  const forgotten = [...people].filter(([, one]) => isForgotten(one, nowMs)).map(([other]) => other);
-  if (!people.has(key) && people.size - forgotten.length >= PEOPLE_MAX)
+  const key = registeredUserKey(person.name);
+  const forgotten = [...people].filter(([, one]) => isRevocationExpired(one, nowMs)).map(([other]) => other);
+  if (!people.has(key) && people.size - forgotten.length >= REGISTERED_USERS_MAX)
     throw new Error(
-      `the limit of ${PEOPLE_MAX} users is reached, including users removed in the last ${yearDays} days`,
+      `the limit of ${REGISTERED_USERS_MAX} users is reached, including users removed in the last ${yearDays} days`,
     );
   const data = { ...Object.fromEntries(forgotten.map((other) => [other, null])), [key]: JSON.stringify(person) };
   const patch = () =>
@@ -53,7 +53,7 @@ export async function writePerson(client: ClusterClient, person: Person, nowMs: 
     await patch();
   } catch (error) {
     if (!isCode(error, 404)) throw error;
-    const metadata = { name: PEOPLE.name, annotations: { 'kubernetes.io/description': description } };
+    const metadata = { name: USER_REGISTRY.name, annotations: { 'kubernetes.io/description': description } };
     const first = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [key]: data[key] } };
     await client.json('POST', MAPS, { body: first }).catch((late: unknown) => {
       if (!isCode(late, 409)) throw late; // Another writer created it first.

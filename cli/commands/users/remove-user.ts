@@ -1,7 +1,7 @@
 /**
  * `troupe user remove`: revokes a user's certificates from the next request on, and removes the user's role bindings.
  */
-import { type Person, personKey } from '../../../schemas/kinds/access/people.js';
+import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
 import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
 import { clusterTimeMs, readPeople, writePerson } from './people-record.js';
@@ -22,7 +22,7 @@ interface Binding extends ApiObject {
 export async function removeUser(name: string, options: ConnectOptions & { readonly force?: boolean }): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    const known = (await readPeople(client)).get(personKey(name));
+    const known = (await readPeople(client)).get(registeredUserKey(name));
     if (known?.until === undefined && !options.force) throw new Error(whyUnknown(name, known, options));
     const nowMs = Math.max(await clusterTimeMs(client), Date.parse(known?.since ?? '') || 0);
     // Certificate times are in whole seconds. Round up, so that one issued in this second is revoked too.
@@ -35,7 +35,7 @@ export async function removeUser(name: string, options: ConnectOptions & { reado
   }
 }
 
-function whyUnknown(name: string, known: Person | undefined, place: ConnectOptions): string {
+function whyUnknown(name: string, known: RegisteredUser | undefined, place: ConnectOptions): string {
   const why = known ? `user ${name} was already removed` : `user ${name} not found`;
   return `${why}; ${userLine(['list'], place)} lists all users. To revoke a certificate that was issued another way, add --force`;
 }

@@ -1,5 +1,5 @@
 /** Maps the claims of a JWT to a user. */
-import { type AccessExpression, answerOf } from '../../../schemas/access/access-expression.js';
+import { type AccessExpression, evaluateAccessExpression } from '../../../schemas/access/access-expression.js';
 import type { ClaimMapping, TokenIssuerRules, TokenRule } from '../../../schemas/access/token-issuer.js';
 import type { JsonObject } from '../../../schemas/patch/json-value.js';
 import type { User } from '../user.js';
@@ -36,7 +36,7 @@ function nameIn(mapping: ClaimMapping, claims: Claims): string {
 }
 
 function textOf(mapping: ClaimMapping, claims: Claims, what: string): string {
-  const value = 'claim' in mapping ? claims[mapping.claim] : answerOf(mapping.expression, claims);
+  const value = 'claim' in mapping ? claims[mapping.claim] : evaluateAccessExpression(mapping.expression, claims);
   if (typeof value !== 'string' || value === '') throw new Error(`the ${what} must be a non-empty string`);
   return 'claim' in mapping ? mapping.prefix + value : value;
 }
@@ -61,7 +61,9 @@ function extraIn({ extra }: TokenIssuerRules, claims: Claims): User['extra'] {
 
 /** Empty strings are dropped. */
 const textsOf = (expression: AccessExpression, claims: Claims): readonly string[] =>
-  texts(answerOf(expression, claims) ?? [], `expression '${expression.text}'`).filter((text) => text !== '');
+  texts(evaluateAccessExpression(expression, claims) ?? [], `expression '${expression.text}'`).filter(
+    (text) => text !== '',
+  );
 
 function texts(value: unknown, what: string): readonly string[] {
   const all: readonly unknown[] = [value].flat();
@@ -71,6 +73,6 @@ function texts(value: unknown, what: string): readonly string[] {
 
 function checkRules(rules: readonly TokenRule[], about: unknown): void {
   for (const { expression, message } of rules)
-    if (answerOf(expression, about) !== true)
+    if (evaluateAccessExpression(expression, about) !== true)
       throw new Error(`validation expression '${expression.text}' failed: ${message}`);
 }

@@ -1,6 +1,10 @@
 /** Finds the permissions that a user grants without holding them, and reports them in Kubernetes' wording. */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
-import { hasRight, type SingleRight, singleRights } from '../../../schemas/kinds/access/single-right.js';
+import {
+  grantsPermission,
+  type SinglePermission,
+  splitIntoPermissions,
+} from '../../../schemas/kinds/access/single-permission.js';
 import { access as limits } from '../../../schemas/limits.js';
 import type { User } from '../user.js';
 import { quoted } from '../../../schemas/go/quote.js';
@@ -34,7 +38,9 @@ export function whyMore(
   const count = rules.reduce((sum, rule) => sum + countOf(rule), 0);
   if (count > limits.rightsGrantedMax)
     return `its rules expand to ${count} individual permissions, which is too many to check`;
-  const missing = rules.flatMap(singleRights).filter((right) => !held.some((rule) => hasRight(rule, right)));
+  const missing = rules
+    .flatMap(splitIntoPermissions)
+    .filter((right) => !held.some((rule) => grantsPermission(rule, right)));
   if (missing.length === 0) return undefined;
   const who = `user ${quoted(name)} (groups=${allQuoted(groups)})`;
   const also = errors.length > 0 ? `; resolution errors: [${joined(errors)}]` : '';
@@ -42,7 +48,7 @@ export function whyMore(
 }
 
 /** Resource permissions that differ only in their verb share a line. Non-resource permissions get one line each. */
-function linesOf(rights: readonly SingleRight[]): readonly string[] {
+function linesOf(rights: readonly SinglePermission[]): readonly string[] {
   const lines = new Set<string>();
   const verbsOf = new Map<string, string[]>();
   for (const right of rights) {

@@ -1,5 +1,5 @@
 /** Parses all annotations of one Ingress into settings and a list of problems. */
-import { type IngressItem, NGINX_PREFIX } from '../../../schemas/messages/edge-feeds.js';
+import { type IngressItem, NGINX_PREFIX } from '../../../schemas/messages/ingress-feeds.js';
 import type { EdgeCors } from '../../proxy/edge-filters.js';
 import { type AccessSettings, accessAnnotations, accessSettings, restrictsAccess } from './access-settings.js';
 import { AnnotationValues } from './annotation-values.js';

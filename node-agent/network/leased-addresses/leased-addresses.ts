@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { SharedAddress } from '../../../schemas/fleet/machines.js';
+import type { VirtualIp } from '../../../schemas/fleet/machines.js';
 import { programPath } from '../machine-program.js';
 import { addressProgram } from './address-program.js';
 
@@ -47,7 +47,7 @@ export class LeasedAddresses {
   }
 
   /** This machine has it for the whole seconds that are left until `endMs` of the clock's monotonic time. Does nothing where there is none, and says whether it was done. */
-  async hold(shared: SharedAddress, endMs: number): Promise<boolean> {
+  async hold(shared: VirtualIp, endMs: number): Promise<boolean> {
     const { clock, logger } = this.ports;
     const { address } = shared;
     const kernelMs = Number(process.hrtime.bigint()) / 1e6;
@@ -66,7 +66,7 @@ export class LeasedAddresses {
   }
 
   /** Resolves when this machine doesn't have it. */
-  async giveBack(shared: SharedAddress): Promise<void> {
+  async giveBack(shared: VirtualIp): Promise<void> {
     this.#leases.delete(shared.address);
     const answer = await this.#ask('drop', shared, 0);
     if (answer !== '0' && answer !== NOT_THERE) throw new Error(`the kernel keeps ${shared.address}: ${answer}`);
@@ -77,7 +77,7 @@ export class LeasedAddresses {
     this.#perl.kill();
   }
 
-  #ask(what: string, { interface: device, address }: SharedAddress, endMs: number): Promise<string> {
+  #ask(what: string, { interface: device, address }: VirtualIp, endMs: number): Promise<string> {
     if (this.#isGone) return Promise.resolve(GONE);
     return new Promise((resolve) => {
       this.#waiting.push(resolve);

@@ -1,5 +1,5 @@
 /** Decides which policies a node enforces: those of the control plane, else those of its checkpoint. */
-import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
+import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import { ANY_POLICY, type PolicyItem, podItem } from '../../../networking/policies/policy-feed.js';
 import type { PodPolicies } from '../../../networking/policies/node-rules.js';
 import type { HeardFeed } from '../../feeds/heard-feed.js';
@@ -34,7 +34,7 @@ export class PolicySource {
   }
 
   get isLive(): boolean {
-    return this.heard.position !== NOTHING_YET;
+    return this.heard.position !== INITIAL_POSITION;
   }
 
   /** What the rules should enforce. Undefined if the kernel's rules are to stay as they are. */

@@ -4,7 +4,7 @@
  */
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { EndsItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
 import { splitKey } from '../../../schemas/meta/object.js';
 import type { Place } from '../../../networking/services/chosen-ends.js';
 
@@ -27,7 +27,7 @@ export class HealthChecks {
   constructor(private readonly parts: HealthChecksParts) {}
 
   /** Whenever a Service or its ends are others. */
-  note(key: string, service: ServiceItem | undefined, slices: readonly EndsItem[]): void {
+  note(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
     const port = service?.healthCheckNodePort;
     const before = this.#checks.get(key);
     if (before && before.port !== port) this.#close(key, before);
@@ -42,7 +42,7 @@ export class HealthChecks {
   }
 
   /** By address, since a port more makes no other end, nor does another family. */
-  #countOf(slices: readonly EndsItem[]): number {
+  #countOf(slices: readonly EndpointSliceItem[]): number {
     const ends = slices.flatMap((slice) => (slice.family === slices[0]?.family ? slice.ends : []));
     return new Set(
       ends.filter(({ ready, node }) => ready && node === this.parts.place.node).map(({ addresses }) => addresses[0]),

@@ -2,7 +2,7 @@
  * Ports that Services want at the machine's own addresses, beside those where its programs listen. A program keeps its port: a Service that takes 22 must not lock out whoever
  * runs the machine.
  */
-import type { EndsItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
 import { portText } from '../../../networking/services/fronts.js';
 
 export interface MachinePortsParts {
@@ -37,7 +37,7 @@ export class MachinePorts {
   }
 
   /** Its ends are asked too, since a pod of the machine's network may itself be who listens. */
-  note(key: string, service: ServiceItem | undefined, slices: readonly EndsItem[]): void {
+  note(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
     if (!service || !this.#isHere(service)) {
       this.#takenOf.delete(key);
       return;

@@ -1,8 +1,13 @@
 /** Keeps a machine's rules as the feeds of Services and their ends have them. What changes while the machine works is taken together. */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import { type EndsItem, endsFeed, type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
-import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
+import {
+  type EndpointSliceItem,
+  endpointSliceFeed,
+  type ServiceItem,
+  serviceFeed,
+} from '../../../schemas/messages/service-feeds.js';
+import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import type { End } from '../../../networking/services/chosen-ends.js';
 import { type ClaimChange, FrontClaims } from '../../../networking/services/front-claims.js';
 import { type Front, frontsOf, type NodePlace } from '../../../networking/services/fronts.js';
@@ -37,7 +42,7 @@ const allEnds = ({ ends, endsFromInside = [] }: Front): readonly End[] => [...en
 
 export class ServiceFollower {
   readonly #services: HeardFeed<ServiceItem>;
-  readonly #slices: HeardFeed<EndsItem>;
+  readonly #slices: HeardFeed<EndpointSliceItem>;
   readonly #zones: HeardFeed<string>;
   readonly #slicesOf: SlicesByService;
   /** What the rules have. */
@@ -56,7 +61,7 @@ export class ServiceFollower {
 
   constructor(private readonly parts: ServiceFollowerParts) {
     this.#services = parts.feeds.hear(serviceFeed);
-    this.#slices = parts.feeds.hear(endsFeed);
+    this.#slices = parts.feeds.hear(endpointSliceFeed);
     this.#slicesOf = new SlicesByService(() => this.#slices.items);
     this.#zones = parts.feeds.hear(zoneFeed);
     this.#services.onChange((keys) => this.#wake(keys));
@@ -106,7 +111,7 @@ export class ServiceFollower {
 
   #wake(services: readonly string[]): void {
     for (const service of services) this.#changed.add(service);
-    const isKnown = this.#services.position !== NOTHING_YET && this.#slices.position !== NOTHING_YET;
+    const isKnown = this.#services.position !== INITIAL_POSITION && this.#slices.position !== INITIAL_POSITION;
     if (this.#working || this.#stopped || !isKnown) return; // Before that, what an earlier agent has left is right.
     this.#working = this.#work().finally(() => {
       this.#working = undefined;

@@ -1,10 +1,10 @@
 /** Builds the CSI requests that mount a volume. Pure. */
-import type { CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../../schemas/messages/csi-volumes.js';
 import { capabilityOf, type CsiVolume } from './csi-volume.js';
 
 export interface Mounting {
   readonly volume: CsiVolume;
-  readonly facts: CsiFacts;
+  readonly facts: CsiVolumeInfo;
   /** Values of `nodeCapabilities`. */
   readonly can: ReadonlySet<number>;
   /** The pod's fsGroup, which gets write access. */

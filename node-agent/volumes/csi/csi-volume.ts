@@ -1,6 +1,6 @@
 /** Describes a pod's volume in the terms of its CSI driver. Pure. */
 import { createHash } from 'node:crypto';
-import type { CsiDriverSpec, CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import type { CsiDriverSpec, CsiVolumeInfo } from '../../../schemas/messages/csi-volumes.js';
 import type { PersistentVolume, Pod, Volume } from '../../../schemas/meta/object.js';
 import { valueOf } from '../../../schemas/meta/quantity.js';
 import { nodeCan } from './csi-messages.js';
@@ -120,5 +120,5 @@ export function podInfo({ metadata, spec }: Pod, { isInline }: CsiVolume): Reado
 }
 
 /** Whether the volume has been expanded since its filesystem was last resized. */
-export const hasGrown = ({ isInline, bytes }: CsiVolume, { claimedBytes }: CsiFacts): boolean =>
+export const hasGrown = ({ isInline, bytes }: CsiVolume, { claimedBytes }: CsiVolumeInfo): boolean =>
   !isInline && claimedBytes !== undefined && bytes > claimedBytes;

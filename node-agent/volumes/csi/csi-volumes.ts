@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { volumeInUse } from '../../../schemas/kinds/storage/attachments.js';
-import type { CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { RootWork } from '../../root-work/root-tasks.js';
 import type { FsGroup } from '../fs-group.js';
@@ -39,7 +39,7 @@ const ATTACH_TRIES_MAX = 20;
 
 /** Reads and updates the API objects of one volume. */
 export interface CsiSources {
-  facts(): Promise<CsiFacts>;
+  facts(): Promise<CsiVolumeInfo>;
   token(audience: string, expirationSeconds: number): Promise<{ token: string; expiresAtMs: number }>;
   /** Reports that the filesystem has been resized to the volume's size. */
   grown(): Promise<void>;
@@ -139,7 +139,7 @@ export class CsiVolumes {
   }
 
   /** Waits for the attachment. Sidecars attach within seconds, so reporting an error at once would be a false alarm. */
-  async #factsOnceAttached(sources: CsiSources): Promise<CsiFacts> {
+  async #factsOnceAttached(sources: CsiSources): Promise<CsiVolumeInfo> {
     for (let tries = 1; ; tries++) {
       const facts = await sources.facts();
       if (tries === ATTACH_TRIES_MAX || whyNotAttached(facts) === undefined || facts.attachment?.error) return facts;
@@ -152,7 +152,7 @@ export class CsiVolumes {
     pod: Pod,
     volume: CsiVolume,
     targetPath: string,
-    facts: CsiFacts,
+    facts: CsiVolumeInfo,
     sources: CsiSources,
     group: FsGroup | undefined,
   ): Promise<void> {
@@ -187,7 +187,7 @@ const recordOf = (volume: CsiVolume): MountRecord => ({
   volumeLifecycleMode: volume.isInline ? 'Ephemeral' : 'Persistent',
 });
 
-function whyNotAttached({ attachment }: CsiFacts): string | undefined {
+function whyNotAttached({ attachment }: CsiVolumeInfo): string | undefined {
   if (!attachment || attachment.attached) return undefined;
   return attachment.error ? `failed to attach volume: ${attachment.error}` : 'volume is not attached to this node yet';
 }

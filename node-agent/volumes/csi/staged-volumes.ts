@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../../schemas/messages/csi-volumes.js';
 import type { FsGroup } from '../fs-group.js';
 import { isMounted } from '../mounts.js';
 import { VolumeError } from '../pod-volumes.js';
@@ -36,7 +36,7 @@ export class StagedVolumes {
   }
 
   /** Does nothing if the volume is already staged. Throws GrpcError. */
-  async stage(driver: CsiDriver, volume: CsiVolume, facts: CsiFacts, group: FsGroup | undefined): Promise<void> {
+  async stage(driver: CsiDriver, volume: CsiVolume, facts: CsiVolumeInfo, group: FsGroup | undefined): Promise<void> {
     const stagingPath = this.pathOf(driver, volume);
     if (stagingPath === undefined) return;
     const folder = dirname(stagingPath);

@@ -2,7 +2,7 @@
  * Builds the context for publishing a volume: its attributes and, if the driver requests them, pod information and
  * service account tokens.
  */
-import type { CsiFacts } from '../../../schemas/messages/csi-volumes.js';
+import type { CsiVolumeInfo } from '../../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { type CsiVolume, podInfo } from './csi-volume.js';
@@ -16,7 +16,7 @@ type Texts = Readonly<Record<string, string>>;
 export async function volumeContext(
   pod: Pod,
   volume: CsiVolume,
-  { driver = {}, secrets }: CsiFacts,
+  { driver = {}, secrets }: CsiVolumeInfo,
   sources: Pick<CsiSources, 'token'>,
 ): Promise<{ readonly context: Texts; readonly secrets: Texts }> {
   const tokens = await tokensFor(driver.tokenRequests ?? [], sources);

@@ -2,7 +2,7 @@
  * The cluster's record in Redis: its data format, the slot counts of its types, and the server process on which it was
  * created. Only the format ever changes.
  */
-import { release, whyOtherFormat } from '../../../schemas/release.js';
+import { release, findFormatMismatch } from '../../../schemas/release.js';
 import { StoreAwayError, StoreUnusableError } from '../snapshot-store.js';
 import { clusterPattern, clusterTag } from './redis-keys.js';
 import type { RedisLink } from './redis-link.js';
@@ -88,7 +88,7 @@ function validateRecord(link: RedisLink, cluster: string, fields: Fields, wanted
   const [format, slots, originRunId] = fields;
   if (!/^\d+$/.test(format ?? '') || !slots || !originRunId)
     throw foreignDataError(link, `${clusterTag(cluster)}:cluster`);
-  const why = whyOtherFormat(Number(format));
+  const why = findFormatMismatch(Number(format));
   if (why !== undefined) throw new StoreUnusableError(`${link.where}: cluster ${cluster} ${why}`);
   if (slots !== wanted) {
     throw new StoreUnusableError(

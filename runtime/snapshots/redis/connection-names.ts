@@ -2,7 +2,7 @@
  * The names of hosts' and gateways' connections in Redis' client list. Every release names its connections, so the list
  * shows all processes, with the versions of those that report one.
  */
-import { type Release, UNSAID_FORMAT } from '../../../schemas/release.js';
+import { type Release, DEFAULT_FORMAT } from '../../../schemas/release.js';
 import { hostOf } from '../incarnation.js';
 
 export interface StoreUser {
@@ -32,7 +32,7 @@ export function parseStoreClients(list: string, cluster: string, database: strin
   );
   const links = [...list.matchAll(line)];
   const writers = new Set(links.flatMap(([, use, incarnation]) => (use === 'writes' ? incarnation : [])));
-  const users = links.map(([, , incarnation = '', version, format = UNSAID_FORMAT]): StoreUser => {
+  const users = links.map(([, , incarnation = '', version, format = DEFAULT_FORMAT]): StoreUser => {
     const own = { version, format: Number(format) };
     return writers.has(incarnation)
       ? { role: 'host', name: hostOf(incarnation), ...own }

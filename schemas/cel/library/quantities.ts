@@ -1,4 +1,4 @@
-import { isQuantity, nanosOfQuantity, whyNoQuantity } from '../../meta/quantity.js';
+import { isQuantity, nanosOfQuantity, findQuantityError } from '../../meta/quantity.js';
 import { Failure } from '../values/failure.js';
 import { INT_MAX, INT_MIN } from '../values/numbers.js';
 import { Extension, type Value } from '../values/value.js';
@@ -60,7 +60,7 @@ const completed = (text: string) => (text === '' ? text : text.replace(/^[+-]?(?
 /** Throws a Failure for an invalid quantity. */
 function parse(given: string): Quantity {
   const text = completed(given);
-  const why = whyNoQuantity(text);
+  const why = findQuantityError(text);
   if (why) throw new Failure(given !== '' && WITH_ANY_SUFFIX.test(given) ? "unable to parse quantity's suffix" : why);
   return new Quantity(nanosOfQuantity(text), scaleOf(text));
 }

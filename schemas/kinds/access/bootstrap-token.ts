@@ -15,7 +15,7 @@ export interface BootstrapToken {
   readonly id: string;
   readonly secret: string;
   /** Expiry time: Infinity if the token never expires, and 0 if its expiration cannot be parsed. */
-  readonly endMs: number;
+  readonly expiresAtMs: number;
   /** Whether the token can be used for authentication. */
   readonly authenticates: boolean;
   /** Whether the token signs the `cluster-info` ConfigMap. */
@@ -30,7 +30,7 @@ export function splitBootstrapToken(token: string): { id: string; secret: string
   return id && secret ? { id, secret, key: `${PREFIX}${id}` } : undefined;
 }
 
-function endOf(text: string): number {
+function parseExpiration(text: string): number {
   if (text === '') return Number.POSITIVE_INFINITY;
   return parseRfc3339(text) ?? 0;
 }
@@ -51,7 +51,7 @@ export function bootstrapTokenOf(key: ObjectKey, object: KubeObject): BootstrapT
   return {
     id,
     secret,
-    endMs: endOf(text('expiration')),
+    expiresAtMs: parseExpiration(text('expiration')),
     authenticates: text('usage-bootstrap-authentication') === 'true',
     signs: text('usage-bootstrap-signing') === 'true',
     groups: groupsOf(text('auth-extra-groups')),

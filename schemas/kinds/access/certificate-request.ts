@@ -34,7 +34,7 @@ interface Element {
 const malformed = () => new Error('asn1: structure error: truncated or malformed data');
 
 /** Splits `bytes` into consecutive DER elements, without descending into them. Throws if they are malformed. */
-export function elementsOf(bytes: Buffer): Element[] {
+export function parseDerElements(bytes: Buffer): Element[] {
   const elements: Element[] = [];
   for (let at = 0; at < bytes.length; ) {
     let start = at + 2;
@@ -69,7 +69,7 @@ const RSA_PSS = '2a864886f70d01010a';
 const PSS_DIGEST = /60864801650304020([123])/;
 
 function signedWith(algorithm: Element): { digest: string | null; isPss: boolean } {
-  const id = elementsOf(algorithm.content)[0]?.content.toString('hex') ?? '';
+  const id = parseDerElements(algorithm.content)[0]?.content.toString('hex') ?? '';
   const isPss = id === RSA_PSS;
   const found = isPss ? PSS_DIGEST.exec(algorithm.content.toString('hex'))?.[1] : undefined;
   const digest = isPss ? ['sha256', 'sha384', 'sha512'][Number(found) - 1] : DIGESTS[id];
@@ -79,10 +79,10 @@ function signedWith(algorithm: Element): { digest: string | null; isPss: boolean
 
 /** Throws if the request is malformed, or is not signed with the key that it asks to certify. */
 function checkRequest(der: Buffer): void {
-  const [request, ...more] = elementsOf(der);
-  const [info, algorithm, signature] = request ? elementsOf(request.content) : [];
+  const [request, ...more] = parseDerElements(der);
+  const [info, algorithm, signature] = request ? parseDerElements(request.content) : [];
   if (!info || !algorithm || !signature || more.length > 0) throw malformed();
-  const [, , publicKey] = elementsOf(info.content);
+  const [, , publicKey] = parseDerElements(info.content);
   if (!publicKey) throw malformed();
   const { digest, isPss } = signedWith(algorithm);
   const key = createPublicKey({ key: publicKey.whole, format: 'der', type: 'spki' });
@@ -96,7 +96,7 @@ function checkRequest(der: Buffer): void {
 }
 
 /** `request` is base64-encoded PEM, as in `spec.request`. Returns the error message, or undefined if it is valid. */
-export function whyNoRequest(request: string): string | undefined {
+export function findCsrError(request: string): string | undefined {
   const [block] = pemBlocks(Buffer.from(request, 'base64').toString('latin1'));
   if (block?.type !== 'CERTIFICATE REQUEST') return 'PEM block type must be CERTIFICATE REQUEST';
   try {
@@ -110,7 +110,7 @@ export function whyNoRequest(request: string): string | undefined {
 /**
  * `chain` is base64-encoded PEM, as in `status.certificate`. Returns the error message, or undefined if it is valid.
  */
-export function whyNoCertificates(chain: string): string | undefined {
+export function findCertificateChainError(chain: string): string | undefined {
   const blocks = pemBlocks(Buffer.from(chain, 'base64').toString('latin1'));
   if (blocks.length === 0) return 'must contain at least one CERTIFICATE PEM block';
   for (const { type, hasHeaders, der } of blocks) {

@@ -10,7 +10,7 @@ import { humanDuration } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
-import { whyNoCertificates, whyNoRequest } from './certificate-request.js';
+import { findCertificateChainError, findCsrError } from './certificate-request.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import type { RuleContext } from '../kind.js';
 import { checkEnum, checkRequired, type Errors } from '../pod/pod-field-rules.js';
@@ -73,7 +73,7 @@ function checkUsages(errors: Errors, usages: readonly string[] = []): void {
 function validate({ metadata, spec = {} }: Request): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { request = '', signerName = '', expirationSeconds } = spec;
-  const whyNot = whyNoRequest(request);
+  const whyNot = findCsrError(request);
   if (whyNot) errors.push(invalid(SPEC.child('request'), spec.request ?? null, whyNot));
   checkUsages(errors, spec.usages);
   if (signerName === LEGACY_SIGNER) {
@@ -123,7 +123,7 @@ function validateStatus(next: Request, previous: Request, mayDecide: boolean): F
   const path = STATUS.child('certificate');
   const { certificate = '' } = next.status ?? {};
   const before = previous.status?.certificate ?? '';
-  const whyNot = certificate && certificate !== before ? whyNoCertificates(certificate) : undefined;
+  const whyNot = certificate && certificate !== before ? findCertificateChainError(certificate) : undefined;
   if (whyNot) errors.push(invalid(path, '<certificate data>', whyNot));
   checkDecisions(errors, next, previous, mayDecide);
   if (before && certificate !== before) {

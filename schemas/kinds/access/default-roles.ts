@@ -10,9 +10,9 @@ import { RBAC_GROUP } from './role.js';
 interface RoleEntry {
   readonly name: string;
   /** The aggregated roles that this role contributes to. */
-  readonly parts: readonly string[];
+  readonly aggregatesTo: readonly string[];
   /** If this is an aggregated role, the name by which it selects its members. */
-  readonly whole: string | undefined;
+  readonly aggregates: string | undefined;
   readonly rules: readonly IPolicyRule[];
 }
 
@@ -43,7 +43,12 @@ function rolesOf(table: string): RoleEntry[] {
       const [head = '', ...rules] = text.split('\n');
       const [name = '', ...marks] = head.split(' ');
       const marked = (mark: string) => marks.filter((word) => word.startsWith(mark)).map((word) => word.slice(1));
-      return { name, parts: marked('+'), whole: marked('<')[0], rules: rules.map((line) => ruleOf(line.trim())) };
+      return {
+        name,
+        aggregatesTo: marked('+'),
+        aggregates: marked('<')[0],
+        rules: rules.map((line) => ruleOf(line.trim())),
+      };
     });
 }
 
@@ -64,19 +69,19 @@ const metadataOf = (name: string, parts: readonly string[] = []) => ({
 /** Collects the rules of an aggregated role's members, without duplicates. */
 function aggregated(whole: string, roles: readonly RoleEntry[]): IPolicyRule[] {
   const rules: IPolicyRule[] = [];
-  for (const role of roles.filter(({ parts }) => parts.includes(whole))) {
-    for (const rule of role.whole ? aggregated(role.whole, roles) : role.rules) {
+  for (const role of roles.filter(({ aggregatesTo }) => aggregatesTo.includes(whole))) {
+    for (const rule of role.aggregates ? aggregated(role.aggregates, roles) : role.rules) {
       if (!rules.some((other) => deepEqual(rule, other))) rules.push(rule);
     }
   }
   return rules;
 }
 
-function clusterRole({ name, parts, whole, rules }: RoleEntry, all: readonly RoleEntry[]): NewObject {
-  const role = { apiVersion, kind: 'ClusterRole', metadata: metadataOf(name, parts) };
-  if (!whole) return { ...role, rules };
-  const clusterRoleSelectors = [{ matchLabels: { [`${AGGREGATE}${whole}`]: 'true' } }];
-  return { ...role, aggregationRule: { clusterRoleSelectors }, rules: aggregated(whole, all) };
+function clusterRole({ name, aggregatesTo, aggregates, rules }: RoleEntry, all: readonly RoleEntry[]): NewObject {
+  const role = { apiVersion, kind: 'ClusterRole', metadata: metadataOf(name, aggregatesTo) };
+  if (!aggregates) return { ...role, rules };
+  const clusterRoleSelectors = [{ matchLabels: { [`${AGGREGATE}${aggregates}`]: 'true' } }];
+  return { ...role, aggregationRule: { clusterRoleSelectors }, rules: aggregated(aggregates, all) };
 }
 
 function subjectOf(text: string): ISubject {

@@ -2,7 +2,7 @@
  * Extracts the subject, names and public key from a PKCS#10 request. Its signature was verified when it was stored.
  * Pure.
  */
-import { elementsOf, pemBlocks } from './certificate-request.js';
+import { parseDerElements, pemBlocks } from './certificate-request.js';
 
 export interface SubjectPart {
   /** The last number of the attribute's OID: 3 for 2.5.4.3. */
@@ -47,7 +47,7 @@ const NAME_KINDS: Readonly<Record<number, AlternativeName['kind']>> = {
 const PLAIN_TEXTS: readonly number[] = [0x0c, 0x12, 0x13, 0x16];
 const WIDE_TEXT = 0x1e;
 
-type Element = ReturnType<typeof elementsOf>[number];
+type Element = ReturnType<typeof parseDerElements>[number];
 
 function textOf({ whole, content }: Element): string {
   const tag = whole[0]!;
@@ -57,23 +57,23 @@ function textOf({ whole, content }: Element): string {
 }
 
 function subjectPart(attribute: Element): SubjectPart[] {
-  const [id, value] = elementsOf(attribute.content);
+  const [id, value] = parseDerElements(attribute.content);
   const type = id?.content.length === 3 && id.content.readUInt16BE() === 0x5504 ? id.content[2]! : 0;
   return value && PARTS.includes(type) ? [{ type, text: textOf(value) }] : [];
 }
 
 /** Returns the value (the last element) of the first pair with this OID. */
-function valueIn(pairs: readonly Element[], id: string): Element | undefined {
-  const parts = pairs.map((pair) => elementsOf(pair.content));
+function findValue(pairs: readonly Element[], id: string): Element | undefined {
+  const parts = pairs.map((pair) => parseDerElements(pair.content));
   return parts.find(([first]) => first?.content.toString('hex') === id)?.at(-1);
 }
 
-function namesIn(attributes: Element | undefined): AlternativeName[] {
-  const wanted = attributes && valueIn(elementsOf(attributes.content), EXTENSION_REQUEST);
-  const [extensions] = wanted ? elementsOf(wanted.content) : [];
-  const value = extensions && valueIn(elementsOf(extensions.content), ALTERNATIVE_NAMES);
-  const [names] = value ? elementsOf(value.content) : [];
-  return elementsOf(names?.content ?? Buffer.alloc(0)).flatMap(({ whole, content }) => {
+function readAlternativeNames(attributes: Element | undefined): AlternativeName[] {
+  const wanted = attributes && findValue(parseDerElements(attributes.content), EXTENSION_REQUEST);
+  const [extensions] = wanted ? parseDerElements(wanted.content) : [];
+  const value = extensions && findValue(parseDerElements(extensions.content), ALTERNATIVE_NAMES);
+  const [names] = value ? parseDerElements(value.content) : [];
+  return parseDerElements(names?.content ?? Buffer.alloc(0)).flatMap(({ whole, content }) => {
     const kind = NAME_KINDS[whole[0]!];
     return kind ? [{ kind, value: content }] : [];
   });
@@ -82,20 +82,20 @@ function namesIn(attributes: Element | undefined): AlternativeName[] {
 /** `request` is base64-encoded PEM, as in `spec.request`. Throws if it is malformed. */
 export function requestedCertificate(request: string): RequestedCertificate {
   const [block] = pemBlocks(Buffer.from(request, 'base64').toString('latin1'));
-  const [whole] = elementsOf(block?.der ?? Buffer.alloc(0));
-  const [info] = elementsOf(whole?.content ?? Buffer.alloc(0));
-  const [, subjectName, publicKey, attributes] = elementsOf(info?.content ?? Buffer.alloc(0));
+  const [whole] = parseDerElements(block?.der ?? Buffer.alloc(0));
+  const [info] = parseDerElements(whole?.content ?? Buffer.alloc(0));
+  const [, subjectName, publicKey, attributes] = parseDerElements(info?.content ?? Buffer.alloc(0));
   if (!subjectName || !publicKey) throw new Error('asn1: structure error: not a certificate request');
-  const sets = elementsOf(subjectName.content).flatMap(({ content }) => elementsOf(content));
+  const sets = parseDerElements(subjectName.content).flatMap(({ content }) => parseDerElements(content));
   const parts = sets.flatMap(subjectPart);
-  const called = parts.findLast(({ type }) => type === COMMON_NAME);
+  const commonName = parts.findLast(({ type }) => type === COMMON_NAME);
   // The last common name applies. Drop the others, because a verifier might otherwise pick one that was never checked.
-  const subject = parts.filter((part) => part.type !== COMMON_NAME || part === called);
+  const subject = parts.filter((part) => part.type !== COMMON_NAME || part === commonName);
   return {
     subject,
-    commonName: called?.text ?? '',
+    commonName: commonName?.text ?? '',
     organizations: subject.flatMap(({ type, text }) => (type === ORGANIZATION ? [text] : [])),
-    names: namesIn(attributes),
+    names: readAlternativeNames(attributes),
     publicKey: publicKey.whole,
   };
 }

@@ -18,7 +18,7 @@ type Check = (request: RequestedCertificate, usages: readonly string[]) => strin
  * Rejects `system:masters`: such a client certificate would grant administrator access until it expires, regardless of
  * RBAC.
  */
-export function whyNoClient({ organizations }: Pick<RequestedCertificate, 'organizations'>): string | undefined {
+export function findClientCsrError({ organizations }: Pick<RequestedCertificate, 'organizations'>): string | undefined {
   if (!organizations.includes(MASTERS)) return undefined;
   return `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`;
 }
@@ -36,42 +36,42 @@ const NOT_ALLOWED: readonly (readonly [AlternativeName['kind'], string])[] = [
   ['uri', 'URI subjectAltNames are not allowed'],
 ];
 
-const whyNames = ({ names }: RequestedCertificate, allowed: readonly AlternativeName['kind'][] = []) =>
+const findForbiddenName = ({ names }: RequestedCertificate, allowed: readonly AlternativeName['kind'][] = []) =>
   NOT_ALLOWED.find(([kind]) => !allowed.includes(kind) && names.some((name) => name.kind === kind))?.[1];
 
 /** Key encipherment is optional, because it applies only to RSA keys. */
 function kubeletUsages(usages: readonly string[], purpose: string): string | undefined {
   const wanted = ['digital signature', 'key encipherment', purpose];
   const has = new Set(usages);
-  const isRight = wanted.every((usage) => has.has(usage) || usage === 'key encipherment');
-  if (isRight && usages.every((usage) => wanted.includes(usage))) return undefined;
+  const hasRequired = wanted.every((usage) => has.has(usage) || usage === 'key encipherment');
+  if (hasRequired && usages.every((usage) => wanted.includes(usage))) return undefined;
   return `usages did not match [${wanted.toSorted().join(' ')}]`;
 }
 
-const isOfNodes = ({ organizations }: RequestedCertificate) =>
+const isInNodesGroup = ({ organizations }: RequestedCertificate) =>
   organizations.length === 1 && organizations[0] === NODES_GROUP;
 const OTHER_GROUP = `subject organization is not ${NODES_GROUP}`;
 const OTHER_NAME = `subject common name does not begin with ${NODE_USER_PREFIX}`;
 
-export const whyNoKubeletClient: Check = (request, usages) => {
-  if (!isOfNodes(request)) return OTHER_GROUP;
-  const why = whyNames(request);
+export const findKubeletClientCsrError: Check = (request, usages) => {
+  if (!isInNodesGroup(request)) return OTHER_GROUP;
+  const why = findForbiddenName(request);
   if (why !== undefined) return why;
   return request.commonName.startsWith(NODE_USER_PREFIX) ? kubeletUsages(usages, 'client auth') : OTHER_NAME;
 };
 
-const whyNoKubeletServing: Check = (request, usages) => {
-  if (!isOfNodes(request)) return OTHER_GROUP;
+const findKubeletServingCsrError: Check = (request, usages) => {
+  if (!isInNodesGroup(request)) return OTHER_GROUP;
   if (!request.names.some(({ kind }) => kind === 'dns' || kind === 'address'))
     return 'DNS or IP subjectAltName is required';
-  const why = whyNames(request, ['dns', 'address']) ?? kubeletUsages(usages, 'server auth');
+  const why = findForbiddenName(request, ['dns', 'address']) ?? kubeletUsages(usages, 'server auth');
   return why ?? (request.commonName.startsWith(NODE_USER_PREFIX) ? undefined : OTHER_NAME);
 };
 
 const SIGNERS = new Map<string, Check>([
-  [CLIENT_SIGNER, (request, usages) => whyNoClient(request) ?? clientUsages(request, usages)],
-  [KUBELET_CLIENT_SIGNER, whyNoKubeletClient],
-  [KUBELET_SERVING_SIGNER, whyNoKubeletServing],
+  [CLIENT_SIGNER, (request, usages) => findClientCsrError(request) ?? clientUsages(request, usages)],
+  [KUBELET_CLIENT_SIGNER, findKubeletClientCsrError],
+  [KUBELET_SERVING_SIGNER, findKubeletServingCsrError],
   [LEGACY_SIGNER, () => undefined],
 ]);
 

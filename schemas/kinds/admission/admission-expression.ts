@@ -19,7 +19,7 @@ const nameOf = ({ name, of }: CelType): string => (of.length > 0 ? `${name}(${of
  * `results` lists the allowed result types; an empty list allows any. `objectTypes` resolves the object types that the
  * expression may construct.
  */
-export function compiledFor(
+export function compileTyped(
   text: string,
   variables: ReadonlyMap<string, Declared>,
   results: readonly CelType[] = [],
@@ -50,5 +50,5 @@ export function checkCompiled(errors: Errors, path: Path, text: string, compiled
 export function checkCondition(errors: Errors, path: Path, expression = '', hasParams: boolean): void {
   const text = expression.trim();
   if (text === '') return void errors.push(required(path));
-  checkCompiled(errors, path, text, compiledFor(text, hasParams ? WITH_PARAMS : VARIABLES, [BOOL]));
+  checkCompiled(errors, path, text, compileTyped(text, hasParams ? WITH_PARAMS : VARIABLES, [BOOL]));
 }

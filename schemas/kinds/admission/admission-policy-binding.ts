@@ -21,7 +21,7 @@ const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const NOT_FOUND_ACTIONS: readonly string[] = ['Deny', 'Allow'];
 const ACTIONS: readonly string[] = ['Audit', 'Deny', 'Warn'];
 const EXCLUSIVE = 'name and selector are mutually exclusive';
-const SAID_TWICE =
+const DENY_AND_WARN =
   'must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)';
 
 function checkParamRef(errors: Errors, path: Path, ref: IParamRef): void {
@@ -49,7 +49,7 @@ function checkActions(errors: Errors, path: Path, actions: readonly string[] = [
     if (!ACTIONS.includes(action)) errors.push(notSupported(path.index(i), action, ACTIONS));
     if (actions.indexOf(action) < i) errors.push(duplicate(path.index(i), action));
   });
-  if (actions.includes('Deny') && actions.includes('Warn')) errors.push(invalid(path, actions, SAID_TWICE));
+  if (actions.includes('Deny') && actions.includes('Warn')) errors.push(invalid(path, actions, DENY_AND_WARN));
   if (actions.length === 0) errors.push(required(path, 'at least one validation action is required'));
 }
 

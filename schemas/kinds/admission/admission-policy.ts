@@ -18,7 +18,7 @@ import { checkCompiled, type Compiled } from './admission-expression.js';
 import { isCelIdentifier } from './cel-expressions.js';
 import { checkEnum, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
-import { compiledVariables, type PolicyVariables } from './policy-variables.js';
+import { compileVariables, type PolicyVariables } from './policy-variables.js';
 import { ADMISSION_GROUP } from './webhook-configuration.js';
 
 type PolicySpec = Partial<IValidatingAdmissionPolicySpec & IMutatingAdmissionPolicySpec>;
@@ -80,11 +80,11 @@ function checkVariable(
 ): void {
   if (name.trim() === '') errors.push(required(path.child('name'), 'name is not specified'));
   else if (!isCelIdentifier(name)) errors.push(invalid(path.child('name'), name, 'must be a valid CEL identifier'));
-  checkText(errors, path.child('expression'), expression, () => compiled.get(name)!);
+  checkRequiredExpression(errors, path.child('expression'), expression, () => compiled.get(name)!);
 }
 
 /** Validates a required expression. */
-export function checkText(errors: Errors, path: Path, text = '', compile: () => Compiled): void {
+export function checkRequiredExpression(errors: Errors, path: Path, text = '', compile: () => Compiled): void {
   if (text.trim() === '') errors.push(required(path, 'expression is not specified'));
   else checkCompiled(errors, path, text, compile());
 }
@@ -95,7 +95,7 @@ export function checkConditionsAndVariables(
   { paramKind, matchConditions, variables = [] }: PolicySpec,
 ): PolicyVariables {
   checkMatchConditions(errors, SPEC.child('matchConditions'), matchConditions, paramKind !== undefined);
-  const all = compiledVariables(variables, paramKind !== undefined);
+  const all = compileVariables(variables, paramKind !== undefined);
   variables.forEach((variable, i) => {
     checkVariable(errors, SPEC.child('variables').index(i), variable, all);
   });

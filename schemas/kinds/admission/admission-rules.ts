@@ -22,23 +22,23 @@ const SCOPES: readonly string[] = ['*', 'Cluster', 'Namespaced'];
 const OPERATIONS: readonly string[] = ['*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'];
 const CONDITIONS_MAX = 64;
 
-const hasMoreThanAll = (list: readonly string[]) => list.length > 1 && list.includes('*');
+const mixesWildcard = (list: readonly string[]) => list.length > 1 && list.includes('*');
 
 // Rejects entries that an earlier wildcard already covers: `x/*` covers all subresources of x, and `*\/x` covers
 // subresource x of all resources.
 function checkRepeats(errors: Errors, path: Path, resources: readonly string[]): void {
-  const wholes = new Set<string>();
+  const seenWildcards = new Set<string>();
   resources.forEach((text, i) => {
     if (text === '') return void errors.push(required(path.index(i)));
     const slash = text.indexOf('/');
     if (slash < 0) return;
-    const said = [`${text.slice(0, slash)}/*`, `*/${text.slice(slash + 1)}`];
-    for (const whole of said) {
-      if (wholes.has(whole)) {
+    const wildcards = [`${text.slice(0, slash)}/*`, `*/${text.slice(slash + 1)}`];
+    for (const whole of wildcards) {
+      if (seenWildcards.has(whole)) {
         errors.push(invalid(path.index(i), text, `if '${whole}' is present, must not specify ${text}`));
       }
     }
-    for (const whole of said) if (whole === text) wholes.add(whole);
+    for (const whole of wildcards) if (whole === text) seenWildcards.add(whole);
   });
 }
 
@@ -57,7 +57,7 @@ function checkResources(errors: Errors, path: Path, resources: readonly string[]
 
 function checkOperations(errors: Errors, path: Path, operations: readonly string[]): void {
   if (operations.length === 0) errors.push(required(path));
-  if (hasMoreThanAll(operations)) {
+  if (mixesWildcard(operations)) {
     errors.push(invalid(path, operations, "if '*' is present, must not specify other operations"));
   }
   operations.forEach((operation, i) => {
@@ -70,12 +70,12 @@ export function checkRule(errors: Errors, path: Path, rule: IRuleWithOperations)
   checkOperations(errors, path.child('operations'), operations);
   const groups = path.child('apiGroups');
   if (apiGroups.length === 0) errors.push(required(groups));
-  if (hasMoreThanAll(apiGroups)) {
+  if (mixesWildcard(apiGroups)) {
     errors.push(invalid(groups, apiGroups, "if '*' is present, must not specify other API groups"));
   }
   const versions = path.child('apiVersions');
   if (apiVersions.length === 0) errors.push(required(versions));
-  if (hasMoreThanAll(apiVersions)) {
+  if (mixesWildcard(apiVersions)) {
     errors.push(invalid(versions, apiVersions, "if '*' is present, must not specify other API versions"));
   }
   apiVersions.forEach((version, i) => {

@@ -14,7 +14,7 @@ import {
 } from './admission-policy.js';
 import { checkMutatingOperations, REINVOCATION_POLICIES } from './admission-rules.js';
 import { checkCompiled } from './admission-expression.js';
-import { compiledMutation } from './mutation-expression.js';
+import { compileMutation } from './mutation-expression.js';
 import type { PolicyVariables } from './policy-variables.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import { checkEnum, type Errors } from '../pod/pod-field-rules.js';
@@ -36,7 +36,7 @@ function checkMutation(errors: Errors, path: Path, mutation: IMutation, variable
   const patch = mutation[wanted];
   const text = patch?.expression?.trim();
   const at = path.child(wanted).child('expression');
-  if (text) checkCompiled(errors, at, text, compiledMutation(mutation, variables));
+  if (text) checkCompiled(errors, at, text, compileMutation(mutation, variables));
   else if (patch) errors.push(required(at));
   else errors.push(required(path.child(wanted), `must be specified when patchType is ${patchType}`));
   if (mutation[other]) {

@@ -2,7 +2,7 @@
 import type { IMutation } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { ObjectTypes } from '../../cel/check/checker.js';
 import { DYN, listOf, objectType, STRING } from '../../cel/types/type.js';
-import { type Compiled, compiledFor } from './admission-expression.js';
+import { type Compiled, compileTyped } from './admission-expression.js';
 import type { PolicyVariables } from './policy-variables.js';
 
 /** `Object.spec` is the type of the field `spec`. Field names are checked only when the mutation is applied. */
@@ -26,7 +26,7 @@ const objectTypes: ObjectTypes = (name) => {
 export const mutationText = ({ patchType, jsonPatch, applyConfiguration }: IMutation): string =>
   ((patchType === 'JSONPatch' ? jsonPatch : applyConfiguration)?.expression ?? '').trim();
 
-export function compiledMutation(mutation: IMutation, { known }: PolicyVariables): Compiled {
+export function compileMutation(mutation: IMutation, { known }: PolicyVariables): Compiled {
   const result = mutation.patchType === 'JSONPatch' ? listOf(PATCH) : OBJECT;
-  return compiledFor(mutationText(mutation), known, [result], objectTypes);
+  return compileTyped(mutationText(mutation), known, [result], objectTypes);
 }

@@ -40,8 +40,8 @@ export function typeOfObjects({ schema, custom, kind }: KindDefinition): CelType
 function builtInType(schema: string): CelType {
   const { fields = {} } = typeNamed(schema) ?? {};
   const names = new Map(Object.keys(fields).map((name) => [escapeName(name), name]));
-  return objectType(schema, (asked) => {
-    const name = names.get(asked) ?? (isKeyword(asked) ? names.get(escapeName(asked)) : undefined);
+  return objectType(schema, (fieldName) => {
+    const name = names.get(fieldName) ?? (isKeyword(fieldName) ? names.get(escapeName(fieldName)) : undefined);
     return name === undefined ? undefined : fieldType(fields[name]!);
   });
 }

@@ -2,7 +2,7 @@
 import type { IVariable } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { Declared } from '../../cel/types/declared.js';
 import { type CelType, DYN, objectType } from '../../cel/types/type.js';
-import { type Compiled, compiledFor } from './admission-expression.js';
+import { type Compiled, compileTyped } from './admission-expression.js';
 import { declared, VARIABLES } from './admission-variables.js';
 
 export interface PolicyVariables {
@@ -13,14 +13,14 @@ export interface PolicyVariables {
 }
 
 /** The result types that a variable retains. Any other result type becomes dynamic. */
-const KEPT: ReadonlySet<string> = new Set(
+const STATIC_KINDS: ReadonlySet<string> = new Set(
   'bool bytes double duration int null string timestamp uint list map'.split(' '),
 );
 
-const keptType = (type: CelType): CelType => (KEPT.has(type.kind) ? type : DYN);
+const variableType = (type: CelType): CelType => (STATIC_KINDS.has(type.kind) ? type : DYN);
 
 /** The last argument gives the types of the object and parameters, if known. Otherwise they are dynamic. */
-export function compiledVariables(
+export function compileVariables(
   variables: readonly Partial<IVariable>[] = [],
   hasParams: boolean,
   { object = DYN, params = DYN }: { readonly object?: CelType; readonly params?: CelType } = {},
@@ -36,9 +36,9 @@ export function compiledVariables(
     ['variables', declared(all)],
   ]);
   for (const { name = '', expression = '' } of variables) {
-    const result = compiledFor(expression, known);
+    const result = compileTyped(expression, known);
     compiled.set(name, result);
-    types.set(name, 'expression' in result ? keptType(result.expression.type) : DYN);
+    types.set(name, 'expression' in result ? variableType(result.expression.type) : DYN);
   }
   return { known, compiled };
 }

@@ -15,12 +15,12 @@ import type { KubeObject } from '../../meta/object.js';
 import {
   checkConditionsAndVariables,
   checkConstraints,
-  checkText,
+  checkRequiredExpression,
   defaultPolicy,
   paramKindCell,
   policyBasics,
 } from './admission-policy.js';
-import { checkCompiled, compiledFor } from './admission-expression.js';
+import { checkCompiled, compileTyped } from './admission-expression.js';
 import { type PolicyVariables, withoutAuthorizer } from './policy-variables.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkOneOf, checkRequired, type Errors } from '../pod/pod-field-rules.js';
@@ -33,14 +33,14 @@ const REASONS: readonly string[] = ['Forbidden', 'Invalid', 'RequestEntityTooLar
 const ANNOTATIONS_MAX = 20;
 const EXPRESSION_BYTES_MAX = 5 * 1024;
 const EMPTY = 'must be non-empty if specified';
-const NOTHING_TO_DO = 'validations or auditAnnotations must contain at least one item';
+const NO_RULES = 'validations or auditAnnotations must contain at least one item';
 
 function checkValidation(errors: Errors, path: Path, validation: IValidation, { known }: PolicyVariables): void {
   const { expression, message = '', messageExpression = '', reason } = validation;
-  checkText(errors, path.child('expression'), expression, () => compiledFor(expression, known, [BOOL]));
+  checkRequiredExpression(errors, path.child('expression'), expression, () => compileTyped(expression, known, [BOOL]));
   const atMessage = path.child('messageExpression');
   if (messageExpression?.trim()) {
-    const compiled = compiledFor(messageExpression, withoutAuthorizer(known), [STRING]);
+    const compiled = compileTyped(messageExpression, withoutAuthorizer(known), [STRING]);
     checkCompiled(errors, atMessage, messageExpression, compiled);
   } else if (messageExpression) errors.push(invalid(atMessage, messageExpression, EMPTY));
   if (message && !message.trim()) errors.push(invalid(path.child('message'), message, EMPTY));
@@ -67,7 +67,7 @@ function checkAnnotation(
   if (text === '') errors.push(required(at, 'valueExpression is not specified'));
   else if (Buffer.byteLength(text) > EXPRESSION_BYTES_MAX) {
     errors.push(required(at, `must not exceed ${EXPRESSION_BYTES_MAX} bytes in length`));
-  } else checkCompiled(errors, at, valueExpression, compiledFor(text, known, [STRING, NULL]));
+  } else checkCompiled(errors, at, valueExpression, compileTyped(text, known, [STRING, NULL]));
 }
 
 function checkAnnotations(
@@ -94,8 +94,8 @@ function validate({ metadata, spec = {} }: Policy): FieldError[] {
   const variables = checkConditionsAndVariables(errors, spec);
   const { validations = [], auditAnnotations = [] } = spec;
   if (validations.length === 0 && auditAnnotations.length === 0) {
-    errors.push(required(SPEC.child('validations'), NOTHING_TO_DO));
-    errors.push(required(SPEC.child('auditAnnotations'), NOTHING_TO_DO));
+    errors.push(required(SPEC.child('validations'), NO_RULES));
+    errors.push(required(SPEC.child('auditAnnotations'), NO_RULES));
   }
   validations.forEach((validation, i) => {
     checkValidation(errors, SPEC.child('validations').index(i), validation, variables);

@@ -16,14 +16,14 @@ const METRICS = `${PREFIX}metrics`;
 const CURRENT_METRICS = `${PREFIX}current-metrics`;
 const BEHAVIOR = `${PREFIX}behavior`;
 const CONDITIONS = `${PREFIX}conditions`;
-const CARRIERS = [METRICS, CURRENT_METRICS, BEHAVIOR, CONDITIONS];
+const CONVERSION_ANNOTATIONS = [METRICS, CURRENT_METRICS, BEHAVIOR, CONDITIONS];
 const DEPTH_MAX = 50;
 const V2 = 'io.k8s.api.autoscaling.v2.';
 
 type AutoscalerV1 = InputObject<IHorizontalPodAutoscalerV1>;
 type Annotations = Readonly<Record<string, string>>;
 
-const isCpuShare = ({ type, resource }: Input<IMetricSpec>): boolean =>
+const isCpuUtilization = ({ type, resource }: Input<IMetricSpec>): boolean =>
   type === 'Resource' && resource?.name === 'cpu' && resource.target?.averageUtilization !== undefined;
 
 /** Changes the case of each field's first letter. Kubernetes writes the behavior annotation with its Go field names. */
@@ -41,7 +41,7 @@ const lower = (first: string) => first.toLowerCase();
 function listFrom(annotations: Annotations, name: string, type: string, convert: (item: Metric) => unknown) {
   const items = parsed(annotations[name]);
   if (!Array.isArray(items)) return undefined;
-  const converted = items.map((item: Metric | null) => fitting(convert(item ?? {}), type));
+  const converted = items.map((item: Metric | null) => conformTo(convert(item ?? {}), type));
   return converted.includes(undefined) ? undefined : converted;
 }
 
@@ -64,17 +64,18 @@ function parsed(text = ''): unknown {
   }
 }
 
-function fitting(value: unknown, type: string): unknown {
+function conformTo(value: unknown, type: string): unknown {
   const { object, error } = structureOf(value, V2 + type, 'Ignore');
   return error === undefined ? object : undefined;
 }
 
-function without(annotations: Annotations = {}): Record<string, string> {
-  return Object.fromEntries(Object.entries(annotations).filter(([key]) => !CARRIERS.includes(key)));
+function withoutConversionAnnotations(annotations: Annotations = {}): Record<string, string> {
+  return Object.fromEntries(Object.entries(annotations).filter(([key]) => !CONVERSION_ANNOTATIONS.includes(key)));
 }
 
 /** Returns undefined for an empty object. */
-const orNothing = <T extends object>(object: T): T | undefined => (Object.keys(object).length > 0 ? object : undefined);
+const undefinedIfEmpty = <T extends object>(object: T): T | undefined =>
+  Object.keys(object).length > 0 ? object : undefined;
 
 function toStored(object: AutoscalerV1): KubeObject {
   const { metadata, spec = {}, status } = object;
@@ -82,15 +83,15 @@ function toStored(object: AutoscalerV1): KubeObject {
   const { targetCPUUtilizationPercentage: share, ...rest } = spec;
   const others = listFrom(annotations, METRICS, 'MetricSpec', specFromV1) ?? [];
   const metrics = share === undefined ? others : [...others, cpuMetric(share)];
-  const behavior = fitting(recased(parsed(annotations[BEHAVIOR]) ?? {}, lower), 'HorizontalPodAutoscalerBehavior');
+  const behavior = conformTo(recased(parsed(annotations[BEHAVIOR]) ?? {}, lower), 'HorizontalPodAutoscalerBehavior');
   return {
     ...object,
     apiVersion: 'autoscaling/v2',
-    metadata: { ...metadata, annotations: orNothing(without(annotations)) },
+    metadata: { ...metadata, annotations: undefinedIfEmpty(withoutConversionAnnotations(annotations)) },
     spec: {
       ...rest,
       ...(metrics.length > 0 ? { metrics } : {}),
-      ...(orNothing((behavior ?? {}) as object) ? { behavior } : {}),
+      ...(undefinedIfEmpty((behavior ?? {}) as object) ? { behavior } : {}),
     },
     ...(status ? { status: statusToStored(status, annotations) } : {}),
   };
@@ -111,12 +112,12 @@ function fromStored(object: InputObject<IHorizontalPodAutoscaler>): KubeObject {
   const { metadata, spec = {}, status } = object;
   const { metrics = [], behavior, ...rest } = spec;
   const { currentMetrics, conditions, ...counts } = status ?? {};
-  const others = metrics.filter((metric) => !isCpuShare(metric));
-  const share = metrics.find(isCpuShare)?.resource?.target?.averageUtilization;
+  const others = metrics.filter((metric) => !isCpuUtilization(metric));
+  const share = metrics.find(isCpuUtilization)?.resource?.target?.averageUtilization;
   const current = currentMetrics?.findLast(({ resource }) => resource?.name === 'cpu');
   const currentShare = current?.resource?.current?.averageUtilization;
   const annotations = {
-    ...without(metadata.annotations),
+    ...withoutConversionAnnotations(metadata.annotations),
     ...(others.length > 0 ? { [METRICS]: JSON.stringify(others.map(specToV1)) } : {}),
     ...(currentMetrics?.length ? { [CURRENT_METRICS]: JSON.stringify(currentMetrics.map(statusToV1)) } : {}),
     ...(behavior ? { [BEHAVIOR]: JSON.stringify(recased(behavior, upper)) } : {}),
@@ -125,7 +126,7 @@ function fromStored(object: InputObject<IHorizontalPodAutoscaler>): KubeObject {
   return {
     ...object,
     apiVersion: 'autoscaling/v1',
-    metadata: { ...metadata, annotations: orNothing(annotations) },
+    metadata: { ...metadata, annotations: undefinedIfEmpty(annotations) },
     spec: { ...rest, ...(share === undefined ? {} : { targetCPUUtilizationPercentage: share }) },
     status: {
       currentReplicas: 0,

@@ -5,7 +5,7 @@ import type {
   IHorizontalPodAutoscalerBehavior,
 } from 'kubernetes-models/autoscaling/v2';
 import { invalid, notSupported, required } from '../../meta/field-errors.js';
-import { milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import { milliOf, findQuantityError } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
 import { type Errors, NOT_NEGATIVE, NOT_POSITIVE } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
@@ -16,17 +16,17 @@ const SELECTIONS: readonly string[] = ['Disabled', 'Max', 'Min'];
 const POLICY_TYPES: readonly string[] = ['Percent', 'Pods'];
 
 /** A policy that allows a change of 100% of the current replicas. */
-const twice = () => ({ type: 'Percent', value: 100, periodSeconds: 15 });
+const hundredPercentPolicy = () => ({ type: 'Percent', value: 100, periodSeconds: 15 });
 
 /** If any behavior is specified, fills in the remaining fields of both directions, in place. */
 export function defaultBehavior(behavior: Input<IHorizontalPodAutoscalerBehavior>): void {
   const up = (behavior.scaleUp ??= {});
   up.stabilizationWindowSeconds ??= 0;
   up.selectPolicy ??= 'Max';
-  up.policies ??= [{ type: 'Pods', value: 4, periodSeconds: 15 }, twice()];
+  up.policies ??= [{ type: 'Pods', value: 4, periodSeconds: 15 }, hundredPercentPolicy()];
   const down = (behavior.scaleDown ??= {});
   down.selectPolicy ??= 'Max';
-  down.policies ??= [twice()];
+  down.policies ??= [hundredPercentPolicy()];
 }
 
 function checkPolicy(
@@ -59,7 +59,7 @@ function checkRules(errors: Errors, path: Path, rules: Input<IHPAScalingRules>):
   policies.forEach((policy, i) => {
     checkPolicy(errors, at.index(i), policy);
   });
-  if (tolerance !== undefined && !whyNoQuantity(tolerance) && milliOf(tolerance) < 0) {
+  if (tolerance !== undefined && !findQuantityError(tolerance) && milliOf(tolerance) < 0) {
     errors.push(invalid(path.child('tolerance'), tolerance, NOT_NEGATIVE));
   }
 }

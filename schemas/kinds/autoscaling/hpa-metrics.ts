@@ -7,7 +7,7 @@ import type {
   IObjectMetricSource,
 } from 'kubernetes-models/autoscaling/v2';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
-import { milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import { milliOf, findQuantityError } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
 import { checkLabel, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
@@ -24,7 +24,7 @@ function checkSegment(errors: Errors, path: Path, value: string | undefined, why
   else pushInvalid(errors, path, value, pathSegmentName(value));
 }
 
-function whyNoApiVersion(apiVersion: string, needsGroup: boolean): string | undefined {
+function findApiVersionError(apiVersion: string, needsGroup: boolean): string | undefined {
   if (apiVersion.split('/').length > 2) return `unexpected GroupVersion string: ${apiVersion}`;
   return needsGroup && !/^[^/]+\//.test(apiVersion) ? 'apiVersion must specify API group' : undefined;
 }
@@ -39,11 +39,11 @@ export function checkTarget(
   const { kind, name, apiVersion = '' } = reference;
   checkSegment(errors, path.child('kind'), kind);
   checkSegment(errors, path.child('name'), name);
-  const why = whyNoApiVersion(apiVersion, needsGroup);
+  const why = findApiVersionError(apiVersion, needsGroup);
   if (why) errors.push(invalid(path.child('apiVersion'), apiVersion, why));
 }
 
-const isPositive = (quantity: string | number) => !whyNoQuantity(quantity) && milliOf(quantity) > 0;
+const isPositive = (quantity: string | number) => !findQuantityError(quantity) && milliOf(quantity) > 0;
 
 function checkValue(errors: Errors, path: Path, target: Input<IMetricTarget>): void {
   const { type = '', value, averageValue, averageUtilization } = target;

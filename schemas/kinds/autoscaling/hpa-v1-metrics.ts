@@ -4,14 +4,14 @@
  */
 
 /** Pairs of v1 field and v2 path, by source type. */
-type Places = Readonly<Record<string, readonly (readonly [v1: string, v2: string])[]>>;
+type FieldMappings = Readonly<Record<string, readonly (readonly [v1: string, v2: string])[]>>;
 
 const NAMED = [
   ['metricName', 'metric.name'],
   ['selector', 'metric.selector'],
 ] as const;
 
-const SPEC: Places = {
+const SPEC: FieldMappings = {
   object: [
     ['target', 'describedObject'],
     ...NAMED,
@@ -40,8 +40,8 @@ const SPEC: Places = {
 
 /** The status has `current…` fields where the spec has `target…` fields. */
 const asStatus = (name: string) => name.replace(/^target(?=[.A-Z])/, 'current');
-const STATUS: Places = Object.fromEntries(
-  Object.entries(SPEC).map(([source, places]) => [source, places.map(([v1, v2]) => [asStatus(v1), asStatus(v2)])]),
+const STATUS: FieldMappings = Object.fromEntries(
+  Object.entries(SPEC).map(([source, mappings]) => [source, mappings.map(([v1, v2]) => [asStatus(v1), asStatus(v2)])]),
 );
 
 /** Annotations are not decoded by a schema, so a field may hold any JSON value. */
@@ -50,10 +50,10 @@ export type Metric = Readonly<Record<string, unknown>>;
 /** Returns an empty object if the value is not an object. */
 const fieldsOf = (value: unknown): Metric => (typeof value === 'object' && value !== null ? { ...value } : {});
 
-function toV1(metric: Metric, places: Places): Metric {
-  const source = Object.keys(places).find((name) => metric[name] !== undefined);
+function toV1(metric: Metric, mappings: FieldMappings): Metric {
+  const source = Object.keys(mappings).find((name) => metric[name] !== undefined);
   if (!source) return { type: metric['type'] };
-  const fields = places[source]!.map(([v1, v2]) => {
+  const fields = mappings[source]!.map(([v1, v2]) => {
     const [outer, inner] = v2.split('.') as [string, string?];
     const value = fieldsOf(metric[source])[outer];
     return [v1, inner === undefined ? value : fieldsOf(value)[inner]];
@@ -61,11 +61,11 @@ function toV1(metric: Metric, places: Places): Metric {
   return { type: metric['type'], [source]: Object.fromEntries(fields.filter(([, value]) => value !== undefined)) };
 }
 
-function toV2(metric: Metric, places: Places): Metric {
-  const source = Object.keys(places).find((name) => typeof metric[name] === 'object' && metric[name] !== null);
+function toV2(metric: Metric, mappings: FieldMappings): Metric {
+  const source = Object.keys(mappings).find((name) => typeof metric[name] === 'object' && metric[name] !== null);
   if (!source) return { type: metric['type'] };
   const made: Record<string, unknown> = {};
-  for (const [v1, v2] of places[source]!) {
+  for (const [v1, v2] of mappings[source]!) {
     const value = fieldsOf(metric[source])[v1];
     if (value === undefined || value === null) continue;
     const [outer, inner] = v2.split('.') as [string, string?];
@@ -75,7 +75,7 @@ function toV2(metric: Metric, places: Places): Metric {
 }
 
 /** Infers the target's type, which v1 does not record. */
-function typed(metric: Metric): Metric {
+function withTargetType(metric: Metric): Metric {
   const [source] = Object.keys(metric).filter((name) => name !== 'type');
   if (!source) return metric;
   const given = fieldsOf(fieldsOf(metric[source])['target']);
@@ -90,6 +90,6 @@ function typed(metric: Metric): Metric {
 }
 
 export const specToV1 = (metric: Metric): Metric => toV1(metric, SPEC);
-export const specFromV1 = (metric: Metric): Metric => typed(toV2(metric, SPEC));
+export const specFromV1 = (metric: Metric): Metric => withTargetType(toV2(metric, SPEC));
 export const statusToV1 = (metric: Metric): Metric => toV1(metric, STATUS);
 export const statusFromV1 = (metric: Metric): Metric => toV2(metric, STATUS);

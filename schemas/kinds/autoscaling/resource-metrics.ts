@@ -25,7 +25,7 @@ const COMMON: Pick<KindDraft, 'group' | 'version' | 'stored' | 'verbs' | 'singul
   ],
 };
 
-const nanosIn = (quantity: string): number => Number.parseInt(quantity, 10);
+const parseAmount = (quantity: string): number => Number.parseInt(quantity, 10);
 
 export const nodeMetrics = defineKind<NodeMetrics>({
   ...COMMON,
@@ -42,7 +42,8 @@ export const podMetrics = defineKind<PodMetrics>({
   plural: 'pods',
   schema: 'io.k8s.metrics.pkg.apis.metrics.v1beta1.PodMetrics',
   cells: ({ metadata, containers, window }) => {
-    const sum = (resource: keyof Usage) => containers.reduce((total, { usage }) => total + nanosIn(usage[resource]), 0);
+    const sum = (resource: keyof Usage) =>
+      containers.reduce((total, { usage }) => total + parseAmount(usage[resource]), 0);
     return [metadata.name, `${sum('cpu')}n`, `${sum('memory')}Ki`, window];
   },
 });
@@ -61,8 +62,12 @@ const usageOf = ({ cpuNanoCores, memoryBytes }: ResourceUsage) => ({
 
 function commonOf({ name, namespace, labels }: Measured, { timeMs, windowMs }: MeasuredWindow, kind: string) {
   const timestamp = formatTime(timeMs);
-  const place = { ...(namespace ? { namespace } : {}), creationTimestamp: timestamp, ...(labels ? { labels } : {}) };
-  const metadata = { name, ...place } as KubeObject['metadata']; // Omits the fields that only stored objects have.
+  const otherMetadata = {
+    ...(namespace ? { namespace } : {}),
+    creationTimestamp: timestamp,
+    ...(labels ? { labels } : {}),
+  };
+  const metadata = { name, ...otherMetadata } as KubeObject['metadata']; // Omits the fields that only stored objects have.
   return { kind, apiVersion: 'metrics.k8s.io/v1beta1', metadata, timestamp, window: `${Math.round(windowMs) / 1000}s` };
 }
 

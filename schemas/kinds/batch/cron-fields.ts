@@ -48,7 +48,7 @@ function numberOrName(text: string, { min, names = [] }: Bounds): bigint {
 const isStar = (text: string): boolean => text === '*' || text === '?';
 
 /** Returns the first and last number of the range before the step. */
-function endsOf(text: string, range: string, bounds: Bounds): [bigint, bigint] {
+function rangeLimitsOf(text: string, range: string, bounds: Bounds): [bigint, bigint] {
   const [low = '', high, ...more] = range.split('-');
   if (isStar(low)) return [BigInt(bounds.min), BigInt(bounds.max)];
   const start = numberOrName(low, bounds);
@@ -64,7 +64,7 @@ interface Range {
 
 function rangeOf(text: string, bounds: Bounds): Range {
   const [range = '', stepText, ...more] = text.split('/');
-  const [start, last] = endsOf(text, range, bounds);
+  const [start, last] = rangeLimitsOf(text, range, bounds);
   if (more.length > 0) throw new ScheduleError(`too many slashes: ${text}`);
   const step = stepText === undefined ? 1n : wholeNumber(stepText);
   // `5/15` runs up to the maximum.
@@ -92,7 +92,7 @@ function fieldOf(text: string, bounds: Bounds): CronField {
 }
 
 /** Parses minute, hour, day of month, month and day of week. Throws ScheduleError. */
-export function cronFields(text: string): readonly CronField[] {
+export function parseCronFields(text: string): readonly CronField[] {
   const fields = splitFields(text);
   if (fields.length !== FIELDS.length) {
     throw new ScheduleError(`expected exactly 5 fields, found ${fields.length}: [${fields.join(' ')}]`);

@@ -11,12 +11,12 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } fr
 import { checkEnum, checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';
 import { STATUS_APART } from '../status-apart.js';
-import { shownSelector, templateCells, templateColumns, jobNameWarnings } from '../pod/workload-template.js';
-import { whyNoSchedule } from './cron-schedule.js';
+import { printableSelector, templateCells, templateColumns, jobNameWarnings } from '../pod/workload-template.js';
+import { findScheduleError } from './cron-schedule.js';
 import { checkJobSpec, defaultJobTemplate } from './job-spec.js';
 import { jobSpecWarnings } from './job-warnings.js';
 import { dropScheduledSince, keepScheduledSince } from './scheduled-since.js';
-import { whyNoTimeZone } from './time-zone.js';
+import { findTimeZoneError } from './time-zone.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const SCHEDULE = SPEC.child('schedule');
@@ -39,20 +39,20 @@ function applyDefaults(object: InputObject<ICronJob>): void {
 }
 
 function checkSchedule(errors: Errors, { schedule, timeZone }: Input<ICronJobSpec>): void {
-  const why = schedule && whyNoSchedule(schedule);
+  const why = schedule && findScheduleError(schedule);
   if (!schedule) errors.push(required(SCHEDULE));
   if (why) errors.push(ratcheted(invalid(SCHEDULE, schedule, why)));
   if (schedule?.includes('TZ')) {
     errors.push(invalid(SCHEDULE, schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead'));
   }
-  const whyNoZone = timeZone === undefined ? undefined : whyNoTimeZone(timeZone);
+  const whyNoZone = timeZone === undefined ? undefined : findTimeZoneError(timeZone);
   if (whyNoZone) errors.push(ratcheted(invalid(SPEC.child('timeZone'), timeZone, whyNoZone)));
 }
 
 /** The template must not have a selector, because one is generated for each Job. */
 function checkSelectors(errors: Errors, { selector, manualSelector }: Input<IJobSpec>): void {
   if (selector) {
-    errors.push(invalid(JOB_SPEC.child('selector'), shownSelector(selector), '`selector` will be auto-generated'));
+    errors.push(invalid(JOB_SPEC.child('selector'), printableSelector(selector), '`selector` will be auto-generated'));
   }
   if (manualSelector) errors.push(notSupported(JOB_SPEC.child('manualSelector'), true, ['nil', 'false']));
 }

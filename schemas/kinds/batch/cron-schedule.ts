@@ -20,7 +20,7 @@ export interface Schedule {
 /** `skipped`: the scheduled time does not exist on that day. `repeated`: it occurs twice. */
 export type ClockChange = 'skipped' | 'repeated';
 
-const WORDS: Readonly<Record<string, string>> = {
+const DESCRIPTORS: Readonly<Record<string, string>> = {
   '@yearly': '0 0 1 1 *',
   '@annually': '0 0 1 1 *',
   '@monthly': '0 0 1 * *',
@@ -102,7 +102,7 @@ class DelaySchedule implements Schedule {
 /** Throws ScheduleError. */
 function parse(text: string): Schedule {
   if (!text.startsWith('@')) return new WallSchedule(text);
-  if (Object.hasOwn(WORDS, text)) return new WallSchedule(WORDS[text]!);
+  if (Object.hasOwn(DESCRIPTORS, text)) return new WallSchedule(DESCRIPTORS[text]!);
   if (!text.startsWith(EVERY)) throw new ScheduleError(`unrecognized descriptor: ${text}`);
   const nanos = parseDurationNanos(text.slice(EVERY.length));
   if (typeof nanos === 'string') throw new ScheduleError(`failed to parse duration ${text}: ${nanos}`);
@@ -110,7 +110,7 @@ function parse(text: string): Schedule {
 }
 
 /** Returns the schedule, or Kubernetes' error message. A leading time zone is ignored. */
-export function scheduleOf(text: string): Schedule | string {
+export function parseSchedule(text: string): Schedule | string {
   try {
     return parse(text.replace(/^(CRON_)?TZ=\S* +/, ''));
   } catch (error) {
@@ -123,10 +123,10 @@ export function scheduleOf(text: string): Schedule | string {
  * Parses the schedule of a stored CronJob. Earlier versions treated U+FEFF as white space, and those CronJobs must keep
  * running.
  */
-export const storedScheduleOf = (text: string): Schedule | string => scheduleOf(text.replaceAll('\ufeff', ' '));
+export const parseStoredSchedule = (text: string): Schedule | string => parseSchedule(text.replaceAll('\ufeff', ' '));
 
 /** Returns the error message for an invalid schedule, or undefined for a valid one. */
-export function whyNoSchedule(text: string): string | undefined {
-  const schedule = scheduleOf(text);
+export function findScheduleError(text: string): string | undefined {
+  const schedule = parseSchedule(text);
   return typeof schedule === 'string' ? schedule : undefined;
 }

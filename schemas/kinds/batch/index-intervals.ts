@@ -26,14 +26,14 @@ function intervalOf(text: string, completions: number): Interval | string {
   return first >= last ? `non-increasing order, previous: ${first}, current: ${last}` : { first, last };
 }
 
-const intervalsIn = (text: string, completions: number) =>
+const parseIntervals = (text: string, completions: number) =>
   text === '' ? [] : text.split(',').map((part) => intervalOf(part, completions));
 
 /** Returns the number of indexes in the list, or Kubernetes' error message. */
 export function countIndexes(text: string, completions: number): number | string {
   let count = 0;
   let previous = Number.NEGATIVE_INFINITY;
-  for (const interval of intervalsIn(text, completions)) {
+  for (const interval of parseIntervals(text, completions)) {
     if (typeof interval === 'string') return interval;
     const { first, last } = interval;
     if (previous >= first) return `non-increasing order, previous: ${previous}, current: ${first}`;
@@ -46,7 +46,7 @@ export function countIndexes(text: string, completions: number): number | string
 /** Returns the first index that is in both lists, if any. Malformed intervals are skipped. */
 export function sharedIndex(a: string, b: string, completions: number): number | undefined {
   const readable = (text: string) =>
-    intervalsIn(text, completions).filter((interval) => typeof interval !== 'string') as Interval[];
+    parseIntervals(text, completions).filter((interval) => typeof interval !== 'string') as Interval[];
   const [ours, theirs] = [readable(a), readable(b)];
   for (let i = 0, k = 0; i < ours.length && k < theirs.length; ) {
     const [one, other] = [ours[i]!, theirs[k]!];

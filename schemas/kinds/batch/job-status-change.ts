@@ -44,7 +44,7 @@ export class JobStatusChange {
   }
 
   /** Whether the Job's finished state changed, or any of the named conditions or fields. */
-  endsOrTouches(...names: readonly string[]): boolean {
+  finishesOrTouches(...names: readonly string[]): boolean {
     return this.now.isFinished !== this.before.isFinished || this.touches(...names);
   }
 }

@@ -33,7 +33,7 @@ function checkUncounted(errors: Errors, { succeeded = [], failed = [] }: Input<I
   }
 }
 
-function checkEndings(errors: Errors, change: JobStatusChange): void {
+function checkTerminalConditions(errors: Errors, change: JobStatusChange): void {
   const { now } = change;
   const isComplete = now.is('Complete');
   const both = (type: string) => isComplete && now.is(type) && change.touches('Complete', type);
@@ -68,14 +68,14 @@ function checkCompletionTime(errors: Errors, change: JobStatusChange): void {
 function checkFinished(errors: Errors, change: JobStatusChange): void {
   const { active = 0, startTime, uncountedTerminatedPods: uncounted } = change.now.status;
   const { suspend, completions } = change.now.spec;
-  if (active > 0 && change.endsOrTouches('active')) {
+  if (active > 0 && change.finishesOrTouches('active')) {
     errors.push(invalid(STATUS.child('active'), active, 'active>0 is invalid for finished job'));
   }
-  if (!startTime && change.endsOrTouches('startTime') && !(suspend && completions === 0)) {
+  if (!startTime && change.finishesOrTouches('startTime') && !(suspend && completions === 0)) {
     errors.push(required(STATUS.child('startTime'), 'startTime is required for finished job'));
   }
   const left = (uncounted?.failed?.length ?? 0) + (uncounted?.succeeded?.length ?? 0);
-  if (left > 0 && change.endsOrTouches('uncountedTerminatedPods')) {
+  if (left > 0 && change.finishesOrTouches('uncountedTerminatedPods')) {
     errors.push(invalid(STATUS.child('uncountedTerminatedPods'), uncounted, 'must be empty for finished job'));
   }
 }
@@ -83,7 +83,7 @@ function checkFinished(errors: Errors, change: JobStatusChange): void {
 function checkPods(errors: Errors, change: JobStatusChange): void {
   const { now } = change;
   const { terminating, ready, active = 0 } = now.status;
-  if (terminating !== undefined && terminating > 0 && now.isFinished && change.endsOrTouches('terminating')) {
+  if (terminating !== undefined && terminating > 0 && now.isFinished && change.finishesOrTouches('terminating')) {
     errors.push(invalid(STATUS.child('terminating'), terminating, 'terminating>0 is invalid for finished job'));
   }
   if (ready !== undefined && ready > active && change.touches('ready', 'active')) {
@@ -111,7 +111,7 @@ function checkCounters(errors: Errors, { now, before }: JobStatusChange): void {
   }
 }
 
-function checkTimesKept(errors: Errors, { now, before }: JobStatusChange): void {
+function checkTimesUnchanged(errors: Errors, { now, before }: JobStatusChange): void {
   const { startTime, completionTime, conditions } = now.status;
   const { startTime: startedBefore, completionTime: completedBefore } = before.status;
   if (completionTime && completedBefore && completionTime !== completedBefore) {
@@ -124,13 +124,13 @@ function checkTimesKept(errors: Errors, { now, before }: JobStatusChange): void 
 }
 
 /** Terminal conditions, counters and timestamps cannot be reverted. */
-function checkKept(errors: Errors, change: JobStatusChange): void {
+function checkNotReverted(errors: Errors, change: JobStatusChange): void {
   const { now, before } = change;
   for (const type of ['Failed', 'Complete', 'FailureTarget']) {
     refuse(errors, before.is(type) && !now.is(type), `cannot disable the terminal ${type}=True condition`);
   }
   checkCounters(errors, change);
-  checkTimesKept(errors, change);
+  checkTimesUnchanged(errors, change);
   const [isMet, wasMet] = [now.is('SuccessCriteriaMet'), before.is('SuccessCriteriaMet')];
   refuse(errors, wasMet && !isMet, 'cannot disable the SuccessCriteriaMet=True condition');
   const isLate = before.is('Complete') && !wasMet && isMet;
@@ -143,11 +143,11 @@ export function validateJobStatusUpdate(next: JobInput, previous: JobInput): Fie
   const { status, isFinished } = change.now;
   for (const field of COUNTS) checkNotNegative(errors, STATUS, field, status[field]);
   if (status.uncountedTerminatedPods) checkUncounted(errors, status.uncountedTerminatedPods);
-  checkEndings(errors, change);
+  checkTerminalConditions(errors, change);
   if (isFinished) checkFinished(errors, change);
   checkStatusIndexes(errors, change);
   checkPods(errors, change);
   checkSuccess(errors, change);
-  checkKept(errors, change);
+  checkNotReverted(errors, change);
   return errors;
 }

@@ -17,7 +17,7 @@ import { judgedFirst } from '../update-order.js';
 import {
   checkSelected,
   SELECTOR,
-  shownSelector,
+  printableSelector,
   TEMPLATE,
   templateCells,
   templateColumns,
@@ -70,7 +70,7 @@ function checkGenerated(errors: Errors, object: JobInput): void {
     else if (labels[key] !== value) errors.push(invalid(LABELS.key(key), labels, why));
   }
   if (validateLabelSelector(selector, '').length === 0 && !matchesSelector(selector, expected)) {
-    errors.push(invalid(SELECTOR, shownSelector(selector), '`selector` not auto-generated'));
+    errors.push(invalid(SELECTOR, printableSelector(selector), '`selector` not auto-generated'));
   }
 }
 

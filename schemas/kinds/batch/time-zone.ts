@@ -3,7 +3,7 @@ import { timeZoneNames } from '../../go/time-zones.js';
 import { hasOffsets } from '../../go/zone-offset.js';
 
 /** Returns Kubernetes' error message for an invalid name, or undefined for a valid one. */
-export function whyNoTimeZone(name: string): string | undefined {
+export function findTimeZoneError(name: string): string | undefined {
   if (name === '') return 'timeZone must be nil or non-empty string';
   if (name.toLowerCase() === 'local') {
     return 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones';
@@ -15,7 +15,7 @@ export function whyNoTimeZone(name: string): string | undefined {
  * Validates the time zone of a stored CronJob. Earlier versions accepted every name that `Intl` knows, such as
  * `europe/berlin`, and those CronJobs must keep running.
  */
-export function whyNoStoredTimeZone(name: string): string | undefined {
-  const why = whyNoTimeZone(name);
+export function findStoredTimeZoneError(name: string): string | undefined {
+  const why = findTimeZoneError(name);
   return why !== undefined && /^[a-z]/i.test(name) && hasOffsets(name) ? undefined : why;
 }

@@ -2,7 +2,7 @@
  * The wall-clock times that five cron fields match, assuming that every day has 24 hours. Times are represented as if
  * they were UTC.
  */
-import { type CronField, cronFields } from './cron-fields.js';
+import { type CronField, parseCronFields } from './cron-fields.js';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
@@ -16,7 +16,7 @@ export class WallTimes {
 
   /** Throws ScheduleError. */
   constructor(text: string) {
-    const [minutes, hours, days, months, weekdays] = cronFields(text) as [
+    const [minutes, hours, days, months, weekdays] = parseCronFields(text) as [
       CronField,
       CronField,
       CronField,

@@ -7,25 +7,27 @@ import type { KubeObject } from '../../meta/object.js';
 import type { EndpointSlice } from '../networking/endpoint-slice.js';
 import { endpointIp, familyOf, isLoopback } from '../networking/ip-rules.js';
 import { isIp } from '../../go/ip-address.js';
-import type { BootstrapFacts, NewObject } from './bootstrap-objects.js';
+import type { BootstrapConfig, NewObject } from './bootstrap-objects.js';
 
-const PLACE = { name: 'kubernetes', namespace: 'default' } as const;
+const LOCATION = { name: 'kubernetes', namespace: 'default' } as const;
 const PORT_NAME = 'https';
 const SERVICE_PORT = 443;
 
 /** Returns the Service, the EndpointSlice and the Endpoints. */
-export function apiServiceObjects(facts: BootstrapFacts): readonly NewObject[] {
+export function apiServiceObjects(facts: BootstrapConfig): readonly NewObject[] {
   const { podListener } = facts;
   const reachable =
-    podListener && !isOpen(facts) ? { ...facts, apiHost: podListener.address, apiPort: podListener.port } : facts;
+    podListener && !isReachableFromPods(facts)
+      ? { ...facts, apiHost: podListener.address, apiPort: podListener.port }
+      : facts;
   return [apiService(reachable), apiEndpointSlice(reachable), apiEndpoints(reachable)];
 }
 
-function apiService({ serviceAddress, apiPort }: BootstrapFacts): NewObject {
+function apiService({ serviceAddress, apiPort }: BootstrapConfig): NewObject {
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: { ...PLACE, labels: { component: 'apiserver', provider: 'kubernetes' } },
+    metadata: { ...LOCATION, labels: { component: 'apiserver', provider: 'kubernetes' } },
     spec: {
       type: 'ClusterIP',
       clusterIP: serviceAddress,
@@ -39,41 +41,44 @@ function apiService({ serviceAddress, apiPort }: BootstrapFacts): NewObject {
 }
 
 /** Pods have their own network addresses, so they cannot reach an API that listens only on loopback. */
-const isOpen = ({ apiHost }: BootstrapFacts): boolean => apiHost !== 'localhost' && !isLoopback(apiHost);
+const isReachableFromPods = ({ apiHost }: BootstrapConfig): boolean => apiHost !== 'localhost' && !isLoopback(apiHost);
 
 /**
  * Like kube-apiserver, falls back to the machine's address if the API listens on a wildcard or otherwise unreachable
  * address.
  */
-function ownAddresses({ apiHost, machineAddress }: BootstrapFacts): readonly string[] {
+function ownAddresses({ apiHost, machineAddress }: BootstrapConfig): readonly string[] {
   if (isIp(apiHost) && endpointIp(apiHost).length === 0) return [apiHost];
   return machineAddress && endpointIp(machineAddress).length === 0 ? [machineAddress] : [];
 }
 
-const apiAddresses = (facts: BootstrapFacts): readonly string[] =>
+const apiAddresses = (facts: BootstrapConfig): readonly string[] =>
   [...ownAddresses(facts), ...(facts.peerAddresses ?? [])].sort();
 
-const portOf = ({ apiPort }: BootstrapFacts) => ({ name: PORT_NAME, protocol: 'TCP', port: apiPort });
+const portOf = ({ apiPort }: BootstrapConfig) => ({ name: PORT_NAME, protocol: 'TCP', port: apiPort });
 
-function apiEndpointSlice(facts: BootstrapFacts): NewObject {
+function apiEndpointSlice(facts: BootstrapConfig): NewObject {
   const addresses = apiAddresses(facts);
   return {
     apiVersion: 'discovery.k8s.io/v1',
     kind: 'EndpointSlice',
-    metadata: { ...PLACE, labels: { 'kubernetes.io/service-name': PLACE.name } },
+    metadata: { ...LOCATION, labels: { 'kubernetes.io/service-name': LOCATION.name } },
     addressType: familyOf(addresses[0] ?? facts.serviceAddress),
-    endpoints: addresses.map((address) => ({ addresses: [address], conditions: { ready: isOpen(facts) } })),
+    endpoints: addresses.map((address) => ({
+      addresses: [address],
+      conditions: { ready: isReachableFromPods(facts) },
+    })),
     ports: [portOf(facts)],
   };
 }
 
-function apiEndpoints(facts: BootstrapFacts): NewObject {
-  const list = isOpen(facts) ? 'addresses' : 'notReadyAddresses';
+function apiEndpoints(facts: BootstrapConfig): NewObject {
+  const list = isReachableFromPods(facts) ? 'addresses' : 'notReadyAddresses';
   const addresses = apiAddresses(facts).map((ip) => ({ ip }));
   return {
     apiVersion: 'v1',
     kind: 'Endpoints',
-    metadata: { ...PLACE, labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } },
+    metadata: { ...LOCATION, labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } },
     subsets: addresses.length > 0 ? [{ [list]: addresses, ports: [portOf(facts)] }] : [],
   };
 }
@@ -102,15 +107,15 @@ interface ExpectedObject {
  * `existing` itself if they are unchanged or it is some other object. Returns `expected` itself if the object must be
  * recreated, because an EndpointSlice's address type is immutable.
  */
-export function relocated<E extends ExpectedObject>(existing: KubeObject, expected: E): KubeObject | E {
+export function withApiAddresses<E extends ExpectedObject>(existing: KubeObject, expected: E): KubeObject | E {
   const { name, namespace } = expected.metadata;
-  if (name !== PLACE.name || namespace !== PLACE.namespace) return existing;
+  if (name !== LOCATION.name || namespace !== LOCATION.namespace) return existing;
   if (existing['addressType'] !== expected.addressType) return expected;
-  const next = expected.kind === 'Service' ? withTargetPort(existing, expected) : withPlace(existing, expected);
+  const next = expected.kind === 'Service' ? withTargetPort(existing, expected) : withEndpoints(existing, expected);
   return deepEqual(next, existing) ? existing : next;
 }
 
-function withPlace(existing: KubeObject, { subsets, endpoints, ports }: ExpectedObject): KubeObject {
+function withEndpoints(existing: KubeObject, { subsets, endpoints, ports }: ExpectedObject): KubeObject {
   return { ...existing, ...(subsets ? { subsets } : { endpoints, ports }) };
 }
 

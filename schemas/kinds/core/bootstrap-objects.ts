@@ -6,7 +6,7 @@ import type { KubeObject } from '../../meta/object.js';
 import { advertisedHostOf, hostOfAuthority, isWildcardHost, joinHostPort } from '../../addresses/listen-address.js';
 import { DEFAULT_SERVICE_CIDR, USUAL_SERVICE_RANGE } from '../../addresses/service-ranges.js';
 
-export interface BootstrapFacts {
+export interface BootstrapConfig {
   /** The cluster's CA certificate in PEM. */
   readonly caCertificatePem: string;
   /** The address that the API listens on. */
@@ -92,7 +92,7 @@ function priorityClassObject(name: string): NewObject {
   };
 }
 
-function serviceCidrObject({ serviceRange: own = USUAL_SERVICE_RANGE, serviceRange6 }: BootstrapFacts): NewObject {
+function serviceCidrObject({ serviceRange: own = USUAL_SERVICE_RANGE, serviceRange6 }: BootstrapConfig): NewObject {
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'ServiceCIDR',
@@ -102,7 +102,7 @@ function serviceCidrObject({ serviceRange: own = USUAL_SERVICE_RANGE, serviceRan
 }
 
 /** A kubeconfig without credentials: the public information for a joining node. */
-function clusterInfo({ caCertificatePem, apiHost, apiPort, machineAddress }: BootstrapFacts): NewObject {
+function clusterInfo({ caCertificatePem, apiHost, apiPort, machineAddress }: BootstrapConfig): NewObject {
   const lines = [
     'apiVersion: v1',
     'clusters:',
@@ -138,7 +138,7 @@ export function withDialableServer(existing: KubeObject, expected: NewObject): K
 }
 
 /** Returns the objects in creation order. Each is to be created only if it does not exist. */
-export function bootstrapObjects(facts: BootstrapFacts): readonly NewObject[] {
+export function bootstrapObjects(facts: BootstrapConfig): readonly NewObject[] {
   return [
     ...BOOTSTRAP_NAMESPACES.map(namespaceObject),
     ...Object.keys(SYSTEM_PRIORITIES).map(priorityClassObject),

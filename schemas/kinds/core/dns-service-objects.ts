@@ -5,7 +5,7 @@
 import { ipText, parseIp } from '../../go/ip-address.js';
 import type { NewObject } from './bootstrap-objects.js';
 
-const PLACE = { name: 'kube-dns', namespace: 'kube-system' } as const;
+const LOCATION = { name: 'kube-dns', namespace: 'kube-system' } as const;
 const PORT = 53;
 /** As in kubeadm, DNS gets the tenth address of the Service CIDR. The API's Service has the first. */
 const AFTER_API = 9n;
@@ -28,7 +28,7 @@ export function dnsServiceObjects(serviceAddress: string): readonly NewObject[] 
       apiVersion: 'v1',
       kind: 'Service',
       metadata: {
-        ...PLACE,
+        ...LOCATION,
         labels: { ...labels, 'kubernetes.io/cluster-service': 'true', 'kubernetes.io/name': 'CoreDNS' },
       },
       spec: { type: 'ClusterIP', clusterIP: address, ports: ports.map((port) => ({ ...port, targetPort: PORT })) },
@@ -37,7 +37,7 @@ export function dnsServiceObjects(serviceAddress: string): readonly NewObject[] 
     {
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',
-      metadata: { ...PLACE, labels: { ...labels, 'kubernetes.io/service-name': PLACE.name } },
+      metadata: { ...LOCATION, labels: { ...labels, 'kubernetes.io/service-name': LOCATION.name } },
       addressType: parseIp(address)!.family,
       endpoints: [{ addresses: [address], conditions: { ready: true } }],
       ports,

@@ -7,14 +7,14 @@ import type { NewObject } from './bootstrap-objects.js';
 /** The user name in the client certificate of the proxy that forwards requests to extension API servers. */
 export const FRONT_PROXY_USER = 'front-proxy-client';
 
-export interface TrustedAuthorities {
+export interface TrustedCas {
   /** The CA of users' client certificates, in PEM. */
   readonly clientCaPem: string;
   /** The CA used only for front proxy certificates, in PEM. */
   readonly frontProxyCaPem: string;
 }
 
-export function extensionAuthentication({ clientCaPem, frontProxyCaPem }: TrustedAuthorities): NewObject {
+export function extensionAuthentication({ clientCaPem, frontProxyCaPem }: TrustedCas): NewObject {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',

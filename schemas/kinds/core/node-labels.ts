@@ -25,16 +25,16 @@ const RESTRICTED = 'node-restriction.kubernetes.io';
 type Labels = Readonly<Record<string, string>> | undefined;
 
 /** Whether the label's prefix is one of these domains or a subdomain of one. */
-function isOf(key: string, ...domains: readonly string[]): boolean {
+function hasDomain(key: string, ...domains: readonly string[]): boolean {
   const end = key.indexOf('/');
   const prefix = end < 0 ? '' : key.slice(0, end);
   return domains.some((domain) => prefix === domain || prefix.endsWith(`.${domain}`));
 }
 
 function isForbidden(key: string): boolean {
-  if (isOf(key, RESTRICTED)) return true;
-  const isKnown = KUBELET_LABELS.includes(key) || isOf(key, 'kubelet.kubernetes.io', 'node.kubernetes.io');
-  return isOf(key, 'kubernetes.io', 'k8s.io') && !isKnown;
+  if (hasDomain(key, RESTRICTED)) return true;
+  const isKnown = KUBELET_LABELS.includes(key) || hasDomain(key, 'kubelet.kubernetes.io', 'node.kubernetes.io');
+  return hasDomain(key, 'kubernetes.io', 'k8s.io') && !isKnown;
 }
 
 /** Returns the changed labels that a node is not allowed to modify, sorted. */

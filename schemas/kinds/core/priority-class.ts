@@ -16,7 +16,7 @@ const SYSTEM_PREFIX = 'system-';
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 
 /** Returns undefined for Kubernetes' two system classes with their standard values, otherwise the error. */
-function whyNotSystemClass({ metadata: { name }, value, globalDefault }: PriorityClass): string | undefined {
+function findSystemClassError({ metadata: { name }, value, globalDefault }: PriorityClass): string | undefined {
   const expected = Object.hasOwn(SYSTEM_PRIORITIES, name) ? SYSTEM_PRIORITIES[name] : undefined;
   if (expected === undefined) return `${name} is not a known system priority class`;
   if (value !== expected) return `value of ${name} PriorityClass must be ${expected}`;
@@ -27,7 +27,7 @@ function validate(priorityClass: PriorityClass): FieldError[] {
   const { metadata, value, preemptionPolicy } = priorityClass;
   const errors = validateObjectMeta(metadata, RULES);
   if (metadata.name?.startsWith(SYSTEM_PREFIX)) {
-    const why = whyNotSystemClass(priorityClass);
+    const why = findSystemClassError(priorityClass);
     const rule = `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${why}`;
     if (why) errors.push(forbidden('metadata.name', rule));
   } else if ((value ?? 0) > USER_PRIORITY_MAX) {

@@ -1,4 +1,4 @@
-/** Capacities of devices that several claims may share, and how much of one may be asked for. */
+/** Validates the capacities of devices that several claims can share, and the policies for requesting part of one. */
 import type {
   ICapacityRequestPolicy,
   ICapacityRequestPolicyRange,

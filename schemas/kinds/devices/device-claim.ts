@@ -1,4 +1,4 @@
-/** What a ResourceClaim asks for (`spec.devices`), which templates of claims hold as well. */
+/** Defaults and validation of `spec.devices` in a ResourceClaim or ResourceClaimTemplate. */
 import type {
   IDeviceClaim,
   IDeviceClaimConfiguration,
@@ -20,12 +20,12 @@ import {
 import { checkLabel, checkSubdomain, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 
-/** What is asked for, exactly or as one of several choices. */
+/** The fields of an exact request or of a subrequest. */
 type Wish = Partial<IExactDeviceRequest & IDeviceSubRequest>;
-/** The names of a claim's requests, each with the names of its choices. */
+/** The names of a claim's requests, each with the names of its subrequests. */
 export type RequestNames = ReadonlyMap<string, readonly string[]>;
 
-/** A claim may have as many requests, constraints, configurations and results, each. */
+/** The limit for each of a claim's requests, constraints, configurations and results. */
 export const CLAIM_ITEMS_MAX = 32;
 const CHOICES_MAX = 8;
 const ONE_OF = 'exactly one of `exactly` or `firstAvailable` is required';
@@ -38,7 +38,7 @@ function defaultWish(wish: Wish): void {
   for (const toleration of wish.tolerations ?? []) toleration.operator ||= 'Equal';
 }
 
-/** In place. */
+/** Applies the defaults in place. */
 export function defaultDeviceClaim(claim: IDeviceClaim | undefined): void {
   for (const { exactly, firstAvailable } of claim?.requests ?? []) {
     if (exactly) defaultWish(exactly);
@@ -92,7 +92,7 @@ export function requestNamesOf(claim: IDeviceClaim | undefined): RequestNames {
   return new Map(requests.map(({ name, firstAvailable = [] }) => [name, firstAvailable.map((choice) => choice.name)]));
 }
 
-/** `request` or `request/choice`. */
+/** Validates a reference of the form `request` or `request/subrequest`. */
 export function checkRequestReference(errors: Errors, path: Path, text: string, names: RequestNames): void {
   const [request = '', choice, ...more] = text.split('/');
   if (more.length > 0) return void errors.push(invalid(path, text, BAD_REFERENCE));
@@ -126,7 +126,7 @@ function checkConstraint(errors: Errors, path: Path, constraint: IDeviceConstrai
   errors.push(invalid(path.child(field), attribute, why));
 }
 
-/** After the defaults. `path` is that of the claim's `devices`. */
+/** Defaults must have been applied. `path` is that of the claim's `devices`. */
 export function checkDeviceClaim(errors: Errors, path: Path, claim: IDeviceClaim = {}): void {
   const names = requestNamesOf(claim);
   const checkOne = (request: IDeviceRequest, at: Path) => checkRequest(errors, at, request);

@@ -1,4 +1,4 @@
-/** resource.k8s.io/v1 DeviceClass: which devices claims can ask for by name. */
+/** resource.k8s.io/v1 DeviceClass: a named set of devices that claims can request. */
 import type { IDeviceClassSpec } from 'kubernetes-models/resource.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { invalid } from '../../meta/field-errors.js';

@@ -1,4 +1,4 @@
-/** Rules that the kinds of resource.k8s.io (dynamic resource allocation) share. */
+/** Validation shared by the kinds of resource.k8s.io (dynamic resource allocation). */
 import type {
   IDeviceSelector,
   IDeviceToleration,
@@ -31,7 +31,7 @@ const BAD_IDENTIFIER = regexMessage(
   'MyName',
 );
 
-/** A list that is too long is not looked into. `keyOf`: what must be different in each item. */
+/** Validates each item, unless the list is too long. `keyOf` returns a key that must be unique among the items. */
 export function checkList<T>(
   errors: Errors,
   path: Path,
@@ -77,7 +77,7 @@ function checkIdentifier(errors: Errors, path: Path, text: string): void {
 export function checkDeviceKey(errors: Errors, path: Path, key: string): void {
   const [first = '', second, ...more] = key.split('/');
   if (second === undefined) return checkIdentifier(errors, path, first);
-  if (more.length > 0) return; // Kubernetes lets these pass.
+  if (more.length > 0) return; // Kubernetes accepts these.
   if (first) checkDriverName(errors, path, first);
   else errors.push(invalid(path, '', 'the domain must not be empty'));
   if (second) checkIdentifier(errors, path, second);
@@ -96,7 +96,7 @@ export function checkSelectors(errors: Errors, path: Path, selectors: readonly I
   });
 }
 
-/** JSON of a driver's own. */
+/** Validates driver-specific JSON. */
 export function checkRawObject(errors: Errors, path: Path, value: unknown, bytesMax: number): void {
   if (value === undefined || value === null) errors.push(required(path));
   else if (Buffer.byteLength(JSON.stringify(value)) > bytesMax) errors.push(tooLong(path, '', bytesMax));
@@ -145,7 +145,10 @@ export function checkTaintEffect(errors: Errors, path: Path, effect = ''): void 
 
 type Wishes = readonly { exactly?: { adminAccess?: boolean } }[] | undefined;
 
-/** Where a claim, the claim of a template, or (`status`) an allocation asks for access to devices that others use. */
+/**
+ * Returns the path of the first field that requests admin access, in a claim, a claim template or (for target `status`)
+ * an allocation.
+ */
 export function adminAccessPath(object: KubeObject, target: string): Path | undefined {
   if (target === 'status') {
     const results: readonly { adminAccess?: boolean }[] = object['status']?.allocation?.devices?.results ?? [];
@@ -163,7 +166,7 @@ interface BindingConditions {
   readonly bindingFailureConditions?: readonly string[];
 }
 
-/** What must come true, or must not, before a pod is bound: both or neither, and nothing in both. */
+/** Binding conditions and binding failure conditions must be set together and must not overlap. */
 export function checkBindingConditions(errors: Errors, path: Path, device: BindingConditions): void {
   const { bindingConditions: wanted = [], bindingFailureConditions: unwanted = [] } = device;
   const [first, second] = [path.child('bindingConditions'), path.child('bindingFailureConditions')];

@@ -8,7 +8,7 @@ import { checkLabel, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { checkNodeSelector } from '../pod/pod-scheduling.js';
 
-/** Where a device, or all of a slice, can be used. */
+/** The fields that select the nodes from which a device or a whole slice is accessible. */
 type Places = Pick<IDevice, 'nodeName' | 'nodeSelector' | 'allNodes'>;
 
 const ENTRIES_MAX = 32;
@@ -25,7 +25,7 @@ const SEMVER = new RegExp(
 const PER_DEVICE = 'is set to true in the ResourceSlice spec';
 const ONE_PLACE = `exactly one of \`nodeName\`, \`nodeSelector\`, or \`allNodes\` is required when \`perDeviceNodeSelection\` ${PER_DEVICE}`;
 
-/** The fields that say where, checked; one of them must. */
+/** Validates the node selection fields and returns the names of those that are set. The caller requires exactly one. */
 export function checkPlaces(errors: Errors, path: Path, places: Places, whenEmpty: string): string[] {
   const { nodeName, nodeSelector, allNodes } = places;
   const found: string[] = [];
@@ -86,7 +86,7 @@ function checkCounters(errors: Errors, path: Path, counters: ICounterSet['counte
   else for (const name of names) pushInvalid(errors, path, name, dns1123Label(name));
 }
 
-/** Counters that devices of a slice draw on, or what one of them takes. `field` has the set's name. */
+/** Validates a slice's shared counter set, or a device's consumption of one. `field` holds the set's name. */
 export function checkCounterSet(
   errors: Errors,
   path: Path,
@@ -115,7 +115,7 @@ function checkEntries(errors: Errors, path: Path, { attributes = {}, capacity = 
   }
 }
 
-/** `isPerDevice`: the slice leaves it to each device to say where it can be used. */
+/** `isPerDevice` is true if the slice sets `perDeviceNodeSelection`. */
 export function checkDevice(errors: Errors, path: Path, device: IDevice, isPerDevice: boolean): void {
   checkLabel(errors, path, 'name', device.name ?? '');
   checkEntries(errors, path, device);

@@ -1,4 +1,4 @@
-/** Rules for the status of a ResourceClaim: what was allocated, for whom it is reserved, what drivers report about it. */
+/** Validates a ResourceClaim's status: the allocation, the reservations, and the device status that drivers report. */
 import type {
   IAllocatedDeviceStatus,
   IAllocationResult,
@@ -42,7 +42,7 @@ const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 const BAD_UID =
   'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters';
 
-/** What identifies an allocated device, also a share of one. */
+/** Identifies an allocated device, or a share of one. */
 export const deviceIdOf = ({ driver, pool, device, shareID }: DeviceId): string =>
   `${driver}/${pool}/${device}${shareID ? `/${shareID}` : ''}`;
 
@@ -106,7 +106,7 @@ function checkAllocation(errors: Errors, path: Path, allocation: IAllocationResu
     checkRequestReferences(errors, place.child('requests'), config.requests, names);
     checkDeviceConfig(errors, place, config);
   };
-  // Those of the class and those of the claim.
+  // The list has the configurations of both the class and the claim.
   checkList(errors, at.child('config'), devices.config, 2 * CLAIM_ITEMS_MAX, checkConfig);
   if (nodeSelector) checkNodeSelector(errors, path.child('nodeSelector'), nodeSelector);
 }
@@ -125,7 +125,7 @@ function checkReservations(errors: Errors, next: Claim, previous: Claim): void {
   }
 }
 
-/** `names` are those of the claim's requests. An allocation never changes: it is given back, and made anew. */
+/** `names` are the claim's request names. An allocation is immutable; it can only be removed and created again. */
 export function checkClaimStatus(next: Claim, previous: Claim, names: RequestNames): FieldError[] {
   const errors: Errors = [];
   const { reservedFor, devices, allocation } = next.status ?? {};

@@ -1,4 +1,4 @@
-/** resource.k8s.io/v1 ResourceClaimTemplate: the claim that each pod of a workload gets for itself. */
+/** resource.k8s.io/v1 ResourceClaimTemplate: a template from which each pod of a workload gets its own claim. */
 import type { IResourceClaimTemplateSpec } from 'kubernetes-models/resource.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';

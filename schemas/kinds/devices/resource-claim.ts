@@ -1,4 +1,4 @@
-/** resource.k8s.io/v1 ResourceClaim: devices that pods ask for, and those that they got. */
+/** resource.k8s.io/v1 ResourceClaim: the devices that pods request, and those allocated to them. */
 import type { IResourceClaimSpec, IResourceClaimStatus } from 'kubernetes-models/resource.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -22,7 +22,7 @@ function validate({ metadata, spec }: ResourceClaim): FieldError[] {
   return errors;
 }
 
-/** Drivers don't have to take back what they reported of a device that the claim no longer has. */
+/** Drops the status of deallocated devices, so that drivers don't have to remove it. */
 function withoutReturned(next: ResourceClaim, previous: ResourceClaim): IResourceClaimStatus {
   const { devices, ...status } = next.status ?? {};
   const allocated = (claim: ResourceClaim) => (claim.status?.allocation?.devices?.results ?? []).map(deviceIdOf);
@@ -70,6 +70,6 @@ export const resourceClaim = defineKind<ResourceClaim>({
   },
   validateStatusUpdate: (next: ResourceClaim, previous: ResourceClaim) =>
     checkClaimStatus(next, previous, requestNamesOf(next.spec?.devices)),
-  columns: [NAME_COLUMN, column('State', 'Whether it is pending, allocated, reserved, deleted.'), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('State', 'Whether the claim is pending, allocated, reserved or deleted.'), AGE_COLUMN],
   cells: (claim: ResourceClaim, nowMs) => [claim.metadata.name, stateCell(claim), ageCell(claim, nowMs)],
 });

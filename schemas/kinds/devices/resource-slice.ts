@@ -17,12 +17,12 @@ type ResourceSlice = KubeObject & { spec?: Partial<IResourceSliceSpec> };
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const DEVICES_MAX = 128;
-/** With taints or counters each device is more to look at. */
+/** Devices with taints or counters are more expensive to process, so their limit is lower. */
 const INTRICATE_DEVICES_MAX = 64;
 const COUNTER_SETS_MAX = 8;
 const UNSET_OR_NOT_EMPTY = 'must be either unset or set to a non-empty string';
 const ONE_PLACE = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required';
-/** Attributes with several values, which v1.36 has only as alpha, as well as `nodeAllocatableResourceMappings`. */
+/** List-valued attributes. In v1.36 they are alpha, as is `nodeAllocatableResourceMappings`. */
 const LISTS = ['bools', 'ints', 'strings', 'versions'] as const;
 
 function dropAlpha(device: IDevice): void {
@@ -129,9 +129,9 @@ export const resourceSlice = defineKind<ResourceSlice>({
   },
   columns: [
     NAME_COLUMN,
-    column('Node', 'The node that has the devices, where it is one.'),
-    column('Driver', 'The driver that published them.'),
-    column('Pool', 'The pool that they belong to.'),
+    column('Node', 'The node that has the devices, if they are local to one node.'),
+    column('Driver', 'The driver that published the devices.'),
+    column('Pool', 'The pool that the devices belong to.'),
     AGE_COLUMN,
   ],
   cells: ({ metadata, spec }: ResourceSlice, nowMs) => [

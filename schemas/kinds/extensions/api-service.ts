@@ -1,4 +1,4 @@
-/** apiregistration.k8s.io/v1 APIService: which server answers for a group and version. */
+/** apiregistration.k8s.io/v1 APIService: registers the server for an API group and version. */
 import type { IAPIServiceSpec, IAPIServiceStatus } from 'kubernetes-models/apiregistration.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { conditionOf } from '../../meta/conditions.js';
@@ -19,7 +19,7 @@ const STATUSES: readonly string[] = ['True', 'False', 'Unknown'];
 const GROUP_PRIORITY_MAX = 20_000;
 const VERSION_PRIORITY_MAX = 1_000;
 
-/** What this server itself serves is always there. */
+/** APIs that Troupe serves itself are always available. */
 const localCondition = (nowMs: number) => ({
   type: 'Available',
   status: 'True',
@@ -126,8 +126,8 @@ export const apiService = defineKind<ApiService>({
   },
   columns: [
     NAME_COLUMN,
-    column('Service', 'The Service that answers, or Local.'),
-    column('Available', 'Whether it answers.'),
+    column('Service', 'The Service that serves the API, or Local.'),
+    column('Available', 'Whether the API is available.'),
     AGE_COLUMN,
   ],
   cells: (object: ApiService, nowMs) => [

@@ -1,9 +1,9 @@
-/** An APIService for each group and version that this server answers itself, as Kubernetes lists them. */
+/** An APIService for each group and version that Troupe serves itself, as in Kubernetes. */
 import { apiVersionOf } from '../../meta/group-version.js';
 import type { NewObject } from '../core/bootstrap-objects.js';
 import type { GroupVersion } from '../../kind-registry.js';
 
-/** Kubernetes' own: of the group among groups, and of the version in its group. */
+/** Kubernetes' values for groupPriorityMinimum and versionPriority. */
 const PRIORITIES: Readonly<Record<string, readonly [number, number]>> = {
   v1: [18_000, 1],
   'apps/v1': [17_800, 15],
@@ -28,7 +28,7 @@ const PRIORITIES: Readonly<Record<string, readonly [number, number]>> = {
   'flowcontrol.apiserver.k8s.io/v1': [16_100, 21],
 };
 
-/** Those without a priority are registered by nobody, as in Kubernetes. */
+/** As in Kubernetes, a group version without a priority is not registered. */
 export function localApiServices(groupVersions: readonly GroupVersion[]): readonly NewObject[] {
   return groupVersions.flatMap(({ group, version }) => {
     const [groupPriorityMinimum, versionPriority] = PRIORITIES[apiVersionOf({ group, version })] ?? [];

@@ -1,4 +1,4 @@
-/** The priority levels and flow schemas that exist from the first start, as Kubernetes has them. */
+/** Kubernetes' default priority levels and flow schemas, which are created at bootstrap. */
 import type { FlowResourceRule, FlowRule, FlowSubject } from './flow-rule.js';
 import type { LevelSpec } from './level-spec.js';
 
@@ -6,7 +6,7 @@ const ALL = ['*'];
 const EVERYONE = ['system:unauthenticated', 'system:authenticated'];
 const DISTINGUISHERS = { user: 'ByUser', namespace: 'ByNamespace' } as const;
 
-/** Shares, lendable percent, and of those that queue: queues and hand size. */
+/** Shares and lendable percent; for levels that queue, also queues and hand size. */
 const LEVELS: Readonly<Record<string, readonly [number, number, number?, number?]>> = {
   'catch-all': [5, 0],
   system: [30, 33, 64, 6],
@@ -18,7 +18,7 @@ const LEVELS: Readonly<Record<string, readonly [number, number, number?, number?
 };
 const QUEUE_LENGTH_LIMIT = 50;
 
-/** `true` on objects that follow the version's own spec. */
+/** Objects on which this annotation is `true` are updated to the running version's default spec. */
 export const AUTO_UPDATE = 'apf.kubernetes.io/autoupdate-spec';
 
 const metadata = (name: string) => ({ name, annotations: { [AUTO_UPDATE]: 'true' } });
@@ -81,7 +81,7 @@ function schema(
   };
 }
 
-/** Without these no request could be placed: what they say can't be changed. */
+/** Every request must match a level, so the specs of these cannot be changed. */
 export const MANDATORY_LEVELS = [
   limitedLevel('catch-all'),
   level('exempt', { type: 'Exempt', exempt: { nominalConcurrencyShares: 0, lendablePercent: 0 } }),

@@ -1,4 +1,4 @@
-/** What a FlowSchema matches, as readers see it. */
+/** Read-only types for the matching rules of a FlowSchema. */
 
 export interface FlowSubject {
   readonly kind: string;

@@ -1,4 +1,4 @@
-/** Rules for what a FlowSchema matches: who asks, and for what. */
+/** Validates the subjects and requests that a FlowSchema matches. */
 import type { IFlowSchema } from 'kubernetes-models/flowcontrol.apiserver.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';

@@ -75,9 +75,9 @@ export const flowSchema = defineKind<FlowSchema>({
   validateStatusUpdate: ({ status }: FlowSchema) => flowConditionErrors(status?.conditions),
   columns: [
     NAME_COLUMN,
-    column('PriorityLevel', 'The priority level that requests of this schema get.'),
+    column('PriorityLevel', 'The priority level assigned to matching requests.'),
     column('MatchingPrecedence', 'Schemas with a lower number are tried first.'),
-    column('DistinguisherMethod', 'What tells the flows of this schema apart.'),
+    column('DistinguisherMethod', 'How requests are divided into flows.'),
     AGE_COLUMN,
     column('MissingPL', 'Whether the priority level does not exist.'),
   ],

@@ -1,4 +1,4 @@
-/** What a PriorityLevelConfiguration says, as readers see it. */
+/** A read-only type for the spec of a PriorityLevelConfiguration. */
 export interface LevelSpec {
   readonly type: string;
   readonly exempt?: { readonly nominalConcurrencyShares?: number; readonly lendablePercent?: number };

@@ -21,7 +21,7 @@ const EXEMPT = 'exempt';
 const TYPES = ['Exempt', 'Limited'];
 const RESPONSES = ['Queue', 'Reject'];
 const QUEUES_MAX = 10_000_000;
-/** The length of a request's hash, by which the request is dealt its hand of queues. */
+/** Bits in the hash from which shuffle sharding picks a request's queues. */
 const HASH_BITS = 60;
 const ROUND_TRIP = 'flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares';
 const COUNT = 'must be a non-negative integer';
@@ -158,10 +158,10 @@ export const priorityLevelConfiguration = defineKind<PriorityLevel>({
   columns: [
     NAME_COLUMN,
     column('Type', 'Whether requests of this level are limited.'),
-    column('NominalConcurrencyShares', 'The share of all seats that the level has of its own.'),
-    column('Queues', 'Into how many queues requests that wait are dealt.'),
-    column('HandSize', 'How many of the queues one flow can be in.'),
-    column('QueueLengthLimit', 'How many requests wait in one queue at most.'),
+    column('NominalConcurrencyShares', 'The nominal share of the concurrency limit.'),
+    column('Queues', 'Number of queues for waiting requests.'),
+    column('HandSize', 'Number of queues that one flow can use.'),
+    column('QueueLengthLimit', 'Maximum number of waiting requests per queue.'),
     AGE_COLUMN,
   ],
   cells(object: PriorityLevel, nowMs) {

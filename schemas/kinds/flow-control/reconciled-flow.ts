@@ -1,4 +1,4 @@
-/** FlowSchemas and priority levels that every cluster has, as this version wants them. What people have made their own stays. */
+/** Updates the default FlowSchemas and priority levels to this version's specs, unless a user has customized them. */
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
 import { AUTO_UPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from './flow-control-objects.js';
@@ -8,7 +8,7 @@ interface Expected {
   readonly [field: string]: unknown;
 }
 
-/** As Go reads booleans. */
+/** The strings that Go's `strconv.ParseBool` accepts. */
 const BOOLEANS: ReadonlyMap<string | undefined, boolean> = new Map([
   ...['1', 't', 'T', 'TRUE', 'true', 'True'].map((text) => [text, true] as const),
   ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((text) => [text, false] as const),
@@ -17,7 +17,10 @@ const BOOLEANS: ReadonlyMap<string | undefined, boolean> = new Map([
 const isMandatory = ({ kind, metadata }: KubeObject): boolean =>
   (kind === 'FlowSchema' ? MANDATORY_SCHEMAS : MANDATORY_LEVELS).some((one) => one.metadata.name === metadata.name);
 
-/** `existing` with the spec of `expected`, unless its annotation says `false`, or it has none and was changed. Itself where that is so already, and for any other object. */
+/**
+ * Returns `existing` with the spec of `expected`, unless its auto-update annotation is `false`, or it has no such
+ * annotation and was modified. Returns `existing` itself if it is up to date or is not a flow control object.
+ */
 export function reconciledFlow(existing: KubeObject, expected: Expected): KubeObject {
   if (!existing.apiVersion.startsWith('flowcontrol.apiserver.k8s.io/')) return existing;
   const { metadata } = existing;
@@ -29,7 +32,7 @@ export function reconciledFlow(existing: KubeObject, expected: Expected): KubeOb
   return { ...existing, metadata: { ...metadata, annotations }, spec };
 }
 
-/** What the exempt level lends is its owner's choice. */
+/** Preserves the user's `spec.exempt` on the exempt level. */
 function wantedSpec({ spec }: KubeObject, expected: Expected): unknown {
   const { spec: wanted, metadata } = expected;
   return metadata.name === 'exempt' && spec?.exempt ? { ...(wanted as object), exempt: spec.exempt } : wanted;

@@ -1,15 +1,15 @@
-/** Which IngressClass counts where none is named, and ours, which the edge serves. Pure. */
+/** Selects the default IngressClass, and defines the classes that Troupe's ingress proxy serves. Pure. */
 import type { KubeObject } from '../../meta/object.js';
 import { isMarked, newestDefault } from '../newest-default.js';
 
 const DEFAULT_MARK = 'ingressclass.kubernetes.io/is-default-class';
-/** What classes of ours say in `spec.controller`. */
+/** The controller name in Troupe's IngressClasses and GatewayClasses. */
 export const EDGE_CONTROLLER = 'troupe.dev/edge';
 
 export const isDefaultIngressClass = (object: Pick<KubeObject, 'metadata'>): boolean =>
   isMarked(object, [DEFAULT_MARK]);
 
-/** That of Ingresses that name none. */
+/** Returns the class for Ingresses that specify none. */
 export const defaultIngressClassOf = (classes: readonly KubeObject[]): KubeObject | undefined =>
   newestDefault(classes, [DEFAULT_MARK]);
 

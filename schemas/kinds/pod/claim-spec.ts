@@ -4,7 +4,7 @@ import { invalid, notSupported, pushInvalid, required } from '../../meta/field-e
 import { validateLabelSelector } from '../../meta/label-selector.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import type { PersistentVolumeClaim } from '../../meta/object.js';
-import { canonicalQuantity, milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import { canonicalQuantity, milliOf, findQuantityError } from '../../meta/quantity.js';
 import type { HasMetadata, Input } from '../input.js';
 import { checkAccessModes } from './access-modes.js';
 import { checkRequired, type Errors, NOT_POSITIVE } from './pod-field-rules.js';
@@ -32,7 +32,7 @@ export function defaultClaimSpec(spec: Input<IPersistentVolumeClaimSpec>): void 
 
 function checkSize(errors: Errors, path: Path, size: string | number | undefined): void {
   if (size === undefined) errors.push(required(path));
-  else if (whyNoQuantity(size) || milliOf(size) <= 0) {
+  else if (findQuantityError(size) || milliOf(size) <= 0) {
     errors.push(invalid(path, canonicalQuantity(size) ?? size, NOT_POSITIVE));
   }
 }
@@ -96,7 +96,7 @@ export function claimSpecWarnings(path: Path, { resources = {} }: Input<IPersist
   const warnings: string[] = [];
   for (const which of ['requests', 'limits'] as const) {
     const size = resources[which]?.storage;
-    if (size === undefined || whyNoQuantity(size) || milliOf(size) % 1000 === 0) continue;
+    if (size === undefined || findQuantityError(size) || milliOf(size) % 1000 === 0) continue;
     const at = path.child('resources').child(which).key('storage');
     warnings.push(`${at}: fractional byte value ${JSON.stringify(String(size))} is invalid, must be an integer`);
   }

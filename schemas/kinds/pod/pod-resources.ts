@@ -8,7 +8,7 @@ import {
   isQuantity,
   milliOf,
   valueOf,
-  whyNoQuantity,
+  findQuantityError,
 } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
 import { type Errors, NOT_NEGATIVE, type PodScope } from './pod-field-rules.js';
@@ -37,13 +37,13 @@ function checkPodResourceName(errors: Errors, path: Path, name: string): void {
 
 function isWholePages(name: string, quantity: string | number): boolean {
   const size = name.slice('hugepages-'.length);
-  if (whyNoQuantity(size)) return true;
+  if (findQuantityError(size)) return true;
   const pageBytes = valueOf(size);
   return pageBytes > 0 && valueOf(quantity) % pageBytes === 0;
 }
 
 function checkQuantity(errors: Errors, path: () => Path, name: string, quantity: string | number): boolean {
-  const malformed = whyNoQuantity(quantity);
+  const malformed = findQuantityError(quantity);
   if (malformed) {
     errors.push(invalid(path(), quantity, malformed));
     return false;
@@ -76,7 +76,7 @@ function checkAgainstLimit(
     errors.push(required(path.child('limits'), 'Limit must be set for non overcommitable resources'));
     return;
   }
-  if (request === limit || whyNoQuantity(limit)) return;
+  if (request === limit || findQuantityError(limit)) return;
   const difference = compareQuantities(request, limit);
   const requests = path.child('requests');
   const text = canonicalQuantity(limit);

@@ -8,7 +8,7 @@ import type {
   IVolume,
 } from 'kubernetes-models/v1';
 import { dns1123Label } from '../../meta/names.js';
-import { milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import { milliOf, findQuantityError } from '../../meta/quantity.js';
 import type { Input, PodInput } from '../input.js';
 import { type Path, SPEC } from './pod-path.js';
 import { unsupportedFieldWarnings } from './pod-unsupported-fields.js';
@@ -52,7 +52,7 @@ function warnResources(warnings: string[], path: Path, resources: Input<IResourc
   for (const which of ['limits', 'requests'] as const) {
     for (const name of ['memory', 'ephemeral-storage']) {
       const quantity = resources[which]?.[name];
-      if (quantity === undefined || whyNoQuantity(quantity) || milliOf(quantity) % 1000 === 0) continue;
+      if (quantity === undefined || findQuantityError(quantity) || milliOf(quantity) % 1000 === 0) continue;
       const at = path.child('resources').child(which).key(name);
       warnings.push(`${at}: fractional byte value ${JSON.stringify(String(quantity))} is invalid, must be an integer`);
     }

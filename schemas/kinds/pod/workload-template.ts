@@ -46,7 +46,7 @@ const isEmpty = ({ matchLabels = {}, matchExpressions = [] }: SelectorInput): bo
 const sorted = (labels: object) => Object.fromEntries(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
 
 /** Returns the selector as error messages print it: with sorted labels, and with each expression's required fields. */
-export function shownSelector({ matchLabels, matchExpressions }: SelectorInput): object {
+export function printableSelector({ matchLabels, matchExpressions }: SelectorInput): object {
   const expressions = matchExpressions?.map((one: object) => ({ key: '', operator: '', ...one }));
   return {
     ...(matchLabels && { matchLabels: sorted(matchLabels) }),
@@ -68,7 +68,7 @@ export function checkSelected(errors: Errors, spec: WorkloadSpec): void {
   errors.push(invalid(at, labels ? sorted(labels) : null, '`selector` does not match template `labels`'));
 }
 
-export interface SelectorWords {
+export interface SelectorMessages {
   /** The kind's name in the error about an empty selector. */
   readonly workload: string;
   /** The additional error detail for an invalid selector. */
@@ -76,13 +76,13 @@ export interface SelectorWords {
 }
 
 /** Validates the required `spec.selector`. Returns true if the template can be validated too. */
-export function checkSelector(errors: Errors, spec: WorkloadSpec, { workload, unusable }: SelectorWords): boolean {
+export function checkSelector(errors: Errors, spec: WorkloadSpec, { workload, unusable }: SelectorMessages): boolean {
   const { selector } = spec;
   const found = validateLabelSelector(selector, 'spec.selector');
   errors.push(...found);
   if (!selector) errors.push(required(SELECTOR));
   checkNotEmpty(errors, selector, workload);
-  if (found.length > 0) errors.push(invalid(SELECTOR, shownSelector(selector ?? {}), unusable));
+  if (found.length > 0) errors.push(invalid(SELECTOR, printableSelector(selector ?? {}), unusable));
   else checkSelected(errors, spec);
   return found.length === 0;
 }
@@ -97,7 +97,7 @@ export function checkSelectorUnchanged(next: Workload, previous: Workload): Fiel
   const { selector } = next.spec;
   return deepEqual(selector, previous.spec.selector)
     ? []
-    : [invalid(SELECTOR, selector && shownSelector(selector), IMMUTABLE)];
+    : [invalid(SELECTOR, selector && printableSelector(selector), IMMUTABLE)];
 }
 
 function checkNotAbove<Field extends string>(

@@ -9,7 +9,7 @@ import type { PodDisruptionBudget } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkNotNegative, type Errors, NOT_NEGATIVE } from '../pod/pod-field-rules.js';
 import { SPEC, STATUS } from '../pod/pod-path.js';
-import { shownSelector } from '../pod/workload-template.js';
+import { printableSelector } from '../pod/workload-template.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const BUDGET: GoStruct = { MinAvailable: null, Selector: null, MaxUnavailable: null, UnhealthyPodEvictionPolicy: null };
@@ -34,7 +34,7 @@ function validate({ metadata, spec = {} }: PodDisruptionBudget): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { minAvailable, maxUnavailable, selector, unhealthyPodEvictionPolicy: policy } = spec;
   if (minAvailable !== undefined && maxUnavailable !== undefined) {
-    const shown = asGoStruct({ ...spec, selector: selector && shownSelector(selector) }, BUDGET);
+    const shown = asGoStruct({ ...spec, selector: selector && printableSelector(selector) }, BUDGET);
     errors.push(invalid(SPEC, shown, 'minAvailable and maxUnavailable cannot be both set'));
   }
   checkAmount(errors, 'minAvailable', minAvailable);

@@ -3,7 +3,7 @@
  * seen what came of the write: a count of what is stored would forget it otherwise.
  */
 import { quota as limits } from '../../limits.js';
-import type { Account, Charge, Count } from '../../messages/account.js';
+import type { QuotaAccounting, Charge, QuotaUsage } from '../../messages/quota-accounting.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
 import { addQuantities, compareQuantities, excessOf, isQuantity, sumQuantities } from '../../meta/quantity.js';
@@ -62,7 +62,7 @@ function whyOver(
 }
 
 /** The quota after a message; itself where that changes nothing. */
-export function accounted(quota: ResourceQuota, message: Account, nowMs: number): ResourceQuota {
+export function accounted(quota: ResourceQuota, message: QuotaAccounting, nowMs: number): ResourceQuota {
   const pending = chargesOf(quota);
   let hard = limitedBy(quota);
   let used = { ...usedOf(quota) };
@@ -95,7 +95,7 @@ export function accounted(quota: ResourceQuota, message: Account, nowMs: number)
   return deepEqual(next, quota) ? quota : next;
 }
 
-function forget(pending: Map<string, Pending>, { seen }: Count, nowMs: number): void {
+function forget(pending: Map<string, Pending>, { seen }: QuotaUsage, nowMs: number): void {
   for (const id of seen) pending.delete(id);
   for (const [id, charge] of pending) {
     if (charge.atMs + limits.chargeMs <= nowMs) pending.delete(id);
@@ -104,7 +104,7 @@ function forget(pending: Map<string, Pending>, { seen }: Count, nowMs: number): 
   }
 }
 
-function withPending({ used }: Count, pending: ReadonlyMap<string, Pending>): Record<string, string> {
+function withPending({ used }: QuotaUsage, pending: ReadonlyMap<string, Pending>): Record<string, string> {
   const charged = [...pending.values()].map(({ amounts }) => amounts);
   const sum = (name: string) => sumQuantities([used[name]!, ...charged.flatMap((amounts) => amounts[name] ?? [])]);
   return Object.fromEntries(Object.keys(used).map((name) => [name, sum(name)]));

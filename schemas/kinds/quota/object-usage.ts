@@ -1,5 +1,5 @@
 /** What an object takes of the quotas of its namespace, by its type. */
-import type { KubeObject, Ties } from '../../meta/object.js';
+import type { KubeObject, OwnershipInfo } from '../../meta/object.js';
 import { DEVICE_CLAIMS, usageOfDeviceClaim } from './device-usage.js';
 import { usageOfPod } from './pod-usage.js';
 import { usageOfClaim, usageOfService } from './service-usage.js';
@@ -23,7 +23,7 @@ export const usageOf = (type: string, object: KubeObject): Usage =>
   (measures[type] ?? (({ metadata }) => counted(type)(metadata)))(object);
 
 /** For objects of which quotas know only how many there are. */
-export function counted(type: string): (about: Pick<Ties, 'namespace' | 'uid'>) => Usage {
+export function counted(type: string): (about: Pick<OwnershipInfo, 'namespace' | 'uid'>) => Usage {
   const stored = { [type]: '1', [`count/${type}`]: '1' };
   return ({ namespace = '', uid }) => ({
     namespace,

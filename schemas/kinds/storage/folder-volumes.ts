@@ -1,5 +1,5 @@
 /** The built-in provisioner: its volumes are folders on the nodes' disks. It has a StorageClass from the first start, which is the default one. */
-import type { VolumeFolder } from '../../messages/node-link.js';
+import type { VolumeDirectory } from '../../messages/node-link.js';
 import type { PersistentVolume } from '../../meta/object.js';
 import { PROVISIONED_BY } from './volume-annotations.js';
 import { DEFAULT_MARK } from './storage-class.js';
@@ -28,7 +28,10 @@ export const folderClass = (isDefault: boolean) => ({
 });
 
 /** That of a volume which the provisioner made, and the nodes that may have it; undefined for other volumes. */
-export function folderOfVolume({ metadata, spec }: PersistentVolume): (VolumeFolder & { nodes: string[] }) | undefined {
+export function folderOfVolume({
+  metadata,
+  spec,
+}: PersistentVolume): (VolumeDirectory & { nodes: string[] }) | undefined {
   const { [PROVISIONED_BY]: provisioner, [FOLDER_NODES]: nodes } = metadata.annotations ?? {};
   if (provisioner !== FOLDER_PROVISIONER || !nodes) return undefined;
   const { namespace = '', name: claim = '' } = spec.claimRef ?? {};

@@ -1,5 +1,5 @@
 /** The OpenAPI paths of a kind: its collection, objects, subresources and deprecated watch paths. */
-import { ANSWERS_DELETED_OBJECT } from '../../meta/delete-answers.js';
+import { RETURNS_DELETED_OBJECT } from '../../meta/delete-responses.js';
 import type { Table } from './document-schemas.js';
 import {
   anyType,
@@ -116,7 +116,7 @@ const article = (noun: string) => (/^[AEIOU]/.test(noun) ? 'an' : 'a');
 function objectOperations(kind: ServedKind): Operation[] {
   const operations = readAndWrite(kind, kind.verbs, { what: scoped(kind), of: `the specified ${kind.kind}` });
   if (!kind.verbs.includes('delete')) return operations;
-  const answer = ANSWERS_DELETED_OBJECT.has(kind.type) ? kind.schema : `${meta}.Status`;
+  const answer = RETURNS_DELETED_OBJECT.has(kind.type) ? kind.schema : `${meta}.Status`;
   return [
     ...operations,
     {

@@ -6,7 +6,7 @@ import type { Delay } from '../../../node-agent/containers/simulated-chance.js';
 import type { FieldError } from '../../../schemas/errors.js';
 import { validateTaints } from '../../../schemas/kinds/core/taint-rules.js';
 import { labelValue, qualifiedName } from '../../../schemas/meta/names.js';
-import { compareQuantities, whyNoQuantity } from '../../../schemas/meta/quantity.js';
+import { compareQuantities, findQuantityError } from '../../../schemas/meta/quantity.js';
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
 import { durationMs } from '../../process/durations.js';
 import { ShapesError } from './shapes-error.js';
@@ -101,7 +101,7 @@ function capacityOf(shape: Readonly<Record<string, unknown>>, at: string): Recor
 
 function quantity(value: unknown, path: string): string {
   if (typeof value !== 'string' && typeof value !== 'number') throw new ShapesError(`${path} must be a quantity`);
-  const why = whyNoQuantity(value);
+  const why = findQuantityError(value);
   if (why !== undefined) throw new ShapesError(`${path}: ${why}`);
   if (compareQuantities(value, '0') < 0) throw new ShapesError(`${path} must not be negative`);
   return String(value);

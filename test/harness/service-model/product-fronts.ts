@@ -1,5 +1,5 @@
 /** The product's answer to the same objects: feeds, fronts, and who has which. */
-import { endsFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { FrontClaims } from '../../../networking/services/front-claims.js';
 import { type Front, frontsOf } from '../../../networking/services/fronts.js';
@@ -9,7 +9,7 @@ export function productFronts({ services, slices, zone }: GeneratedCluster): rea
   const claims = new FrontClaims();
   const place = { node: 'a', zone: zone || undefined, addresses: [NODE_ADDRESS] };
   const ends = slices.map((slice, i) =>
-    endsFeed.project({
+    endpointSliceFeed.project({
       metadata: { name: `slice-${i}`, namespace: 'shop', labels: { 'kubernetes.io/service-name': slice.service } },
       addressType: 'IPv4',
       ports: slice.ports,

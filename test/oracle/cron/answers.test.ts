@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { scheduleOf } from '../../../schemas/kinds/batch/cron-schedule.js';
+import { parseSchedule } from '../../../schemas/kinds/batch/cron-schedule.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { root } from '../../harness/source-rules.js';
 import { lineOf, question, type Question } from './questions.js';
@@ -11,7 +11,7 @@ const recorded = readFileSync(path.join(root, 'test/oracle/cron/answers.txt'), '
 const RUNS = 4;
 
 function answerTo({ zone, afterMs, schedule: text }: Question): string {
-  const schedule = scheduleOf(text);
+  const schedule = parseSchedule(text);
   if (typeof schedule === 'string') return schedule;
   const times: string[] = [];
   for (let dueMs = schedule.next(afterMs, zone); dueMs !== undefined && times.length < RUNS; ) {

@@ -1,13 +1,13 @@
 /** One process of Redis as far as replication goes: streams, offsets, partial and full copies, a file that is whole only some time after a full copy. */
 import { NOWHERE } from '../../../fleet/failover/nowhere.js';
 import type { StoreServerState } from '../../../fleet/failover/store-server.js';
-import type { Mark } from '../../../fleet/failover/view.js';
+import type { TermMarker } from '../../../fleet/failover/view.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { SimNet } from './sim-net.js';
 
 /** A client's write, or a keeper's mark. */
-export type Entry = number | Mark;
+export type Entry = number | TermMarker;
 
 /** What outlives the process. */
 export interface Disk {
@@ -29,7 +29,7 @@ const FILE_WHOLE_AFTER_MS = 300;
 
 export class SimRedis {
   #entries: Entry[];
-  #mark: Mark | undefined;
+  #mark: TermMarker | undefined;
   #role: 'master' | 'follower' = 'follower';
   #master: string | undefined;
   #stream: string;
@@ -202,5 +202,5 @@ export class SimRedis {
   }
 }
 
-const lastMark = (entries: readonly Entry[]): Mark | undefined =>
-  entries.findLast((entry): entry is Mark => typeof entry !== 'number');
+const lastMark = (entries: readonly Entry[]): TermMarker | undefined =>
+  entries.findLast((entry): entry is TermMarker => typeof entry !== 'number');

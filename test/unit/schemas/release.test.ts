@@ -1,32 +1,32 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { release, whyNoAgent, whyOtherFormat } from '../../../schemas/release.js';
+import { release, findAgentVersionSkew, findFormatMismatch } from '../../../schemas/release.js';
 import { root } from '../../harness/source-rules.js';
 
 const seventh = { version: '0.7.0', format: 7, formatOldest: 6 };
 
 test('this release has the version of its package, and works with every earlier format', (t) => {
   t.is(release.version, JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')).version);
-  for (let format = 1; format <= release.format; format++) t.is(whyOtherFormat(format), undefined);
+  for (let format = 1; format <= release.format; format++) t.is(findFormatMismatch(format), undefined);
 });
 
 test('hosts and gateways take part where they can keep to the format, and say the way where they cannot', (t) => {
-  for (const format of [6, 7]) t.is(whyOtherFormat(format, seventh), undefined);
-  t.regex(whyOtherFormat(8, seventh)!, /^has storage format 8, .* up to 7: run the newer version/);
+  for (const format of [6, 7]) t.is(findFormatMismatch(format, seventh), undefined);
+  t.regex(findFormatMismatch(8, seventh)!, /^has storage format 8, .* up to 7: run the newer version/);
   t.regex(
-    whyOtherFormat(5, seventh)!,
+    findFormatMismatch(5, seventh)!,
     /^has storage format 5, .* format 6 or later: upgrade to an intermediate version first/,
   );
 });
 
 test('an agent may be three formats behind its host and one ahead', (t) => {
-  for (const format of [4, 7, 8]) t.is(whyNoAgent(format, seventh), undefined);
-  t.regex(whyNoAgent(3, seventh)!, /supports format 3, .*0\.7\.0\) support format 7: upgrade this machine$/);
-  t.regex(whyNoAgent(9, seventh)!, /upgrade the control-plane nodes first$/);
+  for (const format of [4, 7, 8]) t.is(findAgentVersionSkew(format, seventh), undefined);
+  t.regex(findAgentVersionSkew(3, seventh)!, /supports format 3, .*0\.7\.0\) support format 7: upgrade this machine$/);
+  t.regex(findAgentVersionSkew(9, seventh)!, /upgrade the control-plane nodes first$/);
 });
 
 test('an agent that says no format has the first one', (t) => {
-  t.is(whyNoAgent(undefined), undefined);
-  t.regex(whyNoAgent(undefined, seventh)!, /supports format 1,/);
+  t.is(findAgentVersionSkew(undefined), undefined);
+  t.regex(findAgentVersionSkew(undefined, seventh)!, /supports format 1,/);
 });

@@ -1,6 +1,6 @@
 /** Decides a CronJob's next actions: https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/. Pure. */
-import { type Schedule, storedScheduleOf } from '../../../../schemas/kinds/batch/cron-schedule.js';
-import { whyNoStoredTimeZone } from '../../../../schemas/kinds/batch/time-zone.js';
+import { type Schedule, parseStoredSchedule } from '../../../../schemas/kinds/batch/cron-schedule.js';
+import { findStoredTimeZoneError } from '../../../../schemas/kinds/batch/time-zone.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { soonest } from '../workload.js';
 import { surplusOf } from './cron-history.js';
@@ -29,13 +29,13 @@ export function decideCronJob(seen: CronSeen): CronPlan {
 /** Starts nothing if the CronJob is suspended or has an invalid schedule or time zone. */
 function turnOf(seen: CronSeen, books: CronBooks): Turn {
   const { schedule: text, timeZone, suspend } = seen.cronJob.spec;
-  const whyNoZone = timeZone === undefined ? undefined : whyNoStoredTimeZone(timeZone);
+  const whyNoZone = timeZone === undefined ? undefined : findStoredTimeZoneError(timeZone);
   if (whyNoZone !== undefined) {
     const message = `invalid timeZone: ${JSON.stringify(timeZone)}: ${whyNoZone}`;
     return { events: [warning('UnknownTimeZone', message, text)] };
   }
   if (suspend) return {};
-  const schedule = storedScheduleOf(text);
+  const schedule = parseStoredSchedule(text);
   if (typeof schedule !== 'string') return dueTurn(seen, books, schedule);
   const message = `unparseable schedule: ${JSON.stringify(text)} : ${schedule}`;
   return { events: [warning('UnparseableSchedule', message, text)] };

@@ -11,7 +11,7 @@ import {
   type OwnerReference,
   splitKey,
   type StatefulSet,
-  type Ties,
+  type OwnershipInfo,
 } from '../../../../schemas/meta/object.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodItem } from '../../pod-view.js';
@@ -20,7 +20,7 @@ const type = 'persistentvolumeclaims';
 
 /** The existing claims, by key. */
 export interface KnownClaims {
-  get(key: ObjectKey): Ties | undefined;
+  get(key: ObjectKey): OwnershipInfo | undefined;
 }
 
 const claimName = (set: KubeObject, template: string, ordinal: number) => `${template}-${set.metadata.name}-${ordinal}`;
@@ -32,7 +32,7 @@ export function claimNamesOf(set: StatefulSet, ordinal: number): Readonly<Record
 }
 
 /** Returns an ordinal's existing claims. */
-function claimsOf(set: StatefulSet, ordinal: number, known: KnownClaims): Ties[] {
+function claimsOf(set: StatefulSet, ordinal: number, known: KnownClaims): OwnershipInfo[] {
   const names = Object.values(claimNamesOf(set, ordinal));
   return names.flatMap((name) => known.get(keyOf(set.metadata.namespace, name)) ?? []);
 }
@@ -110,7 +110,7 @@ export function foreignClaim(set: StatefulSet, pod: string, ordinal: number, kno
  * even if that is a deleted object with the same name as ours.
  */
 function referencePatch(
-  { ownerReferences = [] }: Ties,
+  { ownerReferences = [] }: OwnershipInfo,
   wanted: OwnerReference | undefined,
   ours: readonly OwnerReference[],
 ): object[] | undefined {

@@ -1,7 +1,7 @@
 /** StatefulSets: https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/. */
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View } from '../../../../runtime/views/view.js';
-import { keyOfObject, type ObjectKey, type StatefulSet, type Ties } from '../../../../schemas/meta/object.js';
+import { keyOfObject, type ObjectKey, type StatefulSet, type OwnershipInfo } from '../../../../schemas/meta/object.js';
 import { objectsView } from '../../object-view.js';
 import { FailureBackOff } from '../failure-back-off.js';
 import { isFinished } from '../../pod-view.js';
@@ -49,7 +49,7 @@ async function openStateful(
 }
 
 /** Returns the sets that may have been waiting for this claim's deletion, or that now lack it. */
-function claimedBy(owners: View<StatefulSet>, { key, namespace = '' }: Ties): ObjectKey[] {
+function claimedBy(owners: View<StatefulSet>, { key, namespace = '' }: OwnershipInfo): ObjectKey[] {
   const isOf = ({ metadata, spec }: StatefulSet) =>
     (spec.volumeClaimTemplates ?? []).some((template) =>
       key.startsWith(`${namespace}/${template.metadata?.name}-${metadata.name}-`),

@@ -13,7 +13,7 @@ import { StagedVolumes } from '../../../../node-agent/volumes/csi/staged-volumes
 import { volumeContext } from '../../../../node-agent/volumes/csi/volume-context.js';
 import { writersOf } from '../../../../node-agent/volumes/fs-group.js';
 import { attachmentName } from '../../../../schemas/kinds/storage/attachments.js';
-import type { CsiDriverSpec, CsiFacts } from '../../../../schemas/messages/csi-volumes.js';
+import type { CsiDriverSpec, CsiVolumeInfo } from '../../../../schemas/messages/csi-volumes.js';
 import type { PersistentVolume, Pod, Volume } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf, sortedJson } from '../mechanism.js';
 
@@ -93,7 +93,7 @@ function ask(pick: Pick): Question {
 }
 
 /** As the node-link tells them. */
-function factsOf({ persistent, volume, driver, metadata, secrets }: Question): CsiFacts {
+function factsOf({ persistent, volume, driver, metadata, secrets }: Question): CsiVolumeInfo {
   const stage = persistent?.spec.csi?.nodeStageSecretRef;
   const publish = (persistent?.spec.csi ?? volume.csi)?.nodePublishSecretRef;
   const isAttached = persistent !== undefined && driver?.attachRequired !== false;

@@ -10,7 +10,7 @@ import { type Instant, parseInstant, RFC3339, RFC3339_MICRO } from '../../../../
 import { timeZoneNames } from '../../../../schemas/go/time-zones.js';
 import { parseUrl, requestUriError } from '../../../../schemas/go/url.js';
 import { parseQuery } from '../../../../schemas/go/url-escapes.js';
-import { scheduleOf } from '../../../../schemas/kinds/batch/cron-schedule.js';
+import { parseSchedule } from '../../../../schemas/kinds/batch/cron-schedule.js';
 import * as ipRules from '../../../../schemas/kinds/networking/ip-rules.js';
 import { type Mechanism, picksFor } from '../mechanism.js';
 import * as inputs from './go-syntax-inputs.js';
@@ -97,7 +97,7 @@ function answerAddress(text: string): Part[] {
 }
 
 function answerSchedule(text: string): Part[] {
-  const schedule = scheduleOf(text);
+  const schedule = parseSchedule(text);
   if (typeof schedule === 'string') return [message(text, schedule)];
   const nextMs = schedule.next(Date.UTC(2022, 0, 15, 12));
   return [nextMs === undefined ? 'never' : nextMs / 1_000];

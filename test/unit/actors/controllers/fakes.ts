@@ -18,7 +18,7 @@ import {
 } from '../../../../schemas/meta/object.js';
 import { StoredObject } from '../../../../schemas/meta/stored-object.js';
 import { accounted } from '../../../../schemas/kinds/quota/charges.js';
-import type { Account } from '../../../../schemas/messages/account.js';
+import type { QuotaAccounting } from '../../../../schemas/messages/quota-accounting.js';
 import type { Written, WriteResult } from '../../../../schemas/messages/resource.js';
 import type { Controller, ControllerContext, Outcome } from '../../../../runtime/reconcile/controller.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -247,7 +247,7 @@ export class FakeClient {
     );
   }
 
-  async account(key: ObjectKey, message: Account): Promise<Written> {
+  async account(key: ObjectKey, message: QuotaAccounting): Promise<Written> {
     this.#note('account', 'resourcequotas', key);
     const quota = this.#mustHave('resourcequotas', key);
     const next = accounted(quota, message, new ManualClock().now());

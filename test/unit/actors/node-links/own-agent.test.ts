@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { Ask } from '../../../../bus/bus.js';
-import { checkedUp } from '../../../../schemas/messages/node-link-check.js';
-import { ownAgent } from '../../../../schemas/messages/own-agent.js';
+import { validateUpMessage } from '../../../../schemas/messages/node-link-check.js';
+import { inProcessAgent } from '../../../../schemas/messages/in-process-agent.js';
 import { startLinkStage } from './link-stage.js';
 
 test('what an agent of this process says of its pods is what the check of a stranger would leave of it', async (t) => {
@@ -9,7 +9,7 @@ test('what an agent of this process says of its pods is what the check of a stra
   const said: Ask[] = [];
   const ask = stage.bus.ask.bind(stage.bus);
   stage.bus.ask = (subject, message, options) => {
-    if (ownAgent in message) said.push(message);
+    if (inProcessAgent in message) said.push(message);
     return ask(subject, message, options);
   };
   const resources = { requests: { cpu: '10m' }, limits: { memory: '1Gi' } };
@@ -26,6 +26,7 @@ test('what an agent of this process says of its pods is what the check of a stra
   for (const method of ['report', 'events'] as const) {
     const messages = said.filter((one) => one.method === method).map(({ message }) => message);
     t.true(messages.length > 0, method);
-    for (const message of messages) t.deepEqual(JSON.stringify(checkedUp(method, message)), JSON.stringify(message));
+    for (const message of messages)
+      t.deepEqual(JSON.stringify(validateUpMessage(method, message)), JSON.stringify(message));
   }
 });

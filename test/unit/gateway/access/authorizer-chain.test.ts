@@ -3,7 +3,7 @@ import type { AccessAttributes, AccessDecision, Authorizer } from '../../../../g
 import { AuthorizerChain } from '../../../../gateway/access/authorizer-chain.js';
 import { WebhookAuthorizer } from '../../../../gateway/access/webhook-authorizer.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { authorizationConfiguration } from '../../../../schemas/access/read-authorization.js';
+import { parseAuthorizationConfiguration } from '../../../../schemas/access/read-authorization.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const asked = (name: string, groups: readonly string[] = []): AccessAttributes => ({
@@ -59,7 +59,7 @@ function aWebhook(failurePolicy: string, post: (review: object) => Promise<unkno
   };
   const authorizers = [{ type: 'Webhook', name: 'company', webhook }];
   const kind = 'AuthorizationConfiguration';
-  const [rules] = authorizationConfiguration({ apiVersion: 'apiserver.config.k8s.io/v1', kind, authorizers });
+  const [rules] = parseAuthorizationConfiguration({ apiVersion: 'apiserver.config.k8s.io/v1', kind, authorizers });
   if (rules?.type !== 'Webhook') throw new Error('no webhook');
   const clock = new ManualClock();
   return { clock, authorizer: new WebhookAuthorizer(rules, post, clock, silentLogger) };

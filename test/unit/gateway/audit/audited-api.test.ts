@@ -1,7 +1,7 @@
 /** Requests to a control plane in memory, and the lines that they leave in an audit log. */
 import test, { type ExecutionContext } from 'ava';
 import { AuditedApi } from '../../../../gateway/audit/audited-api.js';
-import { auditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
+import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 import { ADMIN, FakeSink } from '../fakes.js';
 
@@ -12,7 +12,7 @@ async function audited(t: ExecutionContext, ...rules: readonly object[]) {
   const { core, stage } = await ApiStage.start(t);
   const events: Event[] = [];
   const write = async (line: string) => void events.push(JSON.parse(line));
-  const policy = auditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
+  const policy = parseAuditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
   const api = new AuditedApi({ policy, clock: stage.clock, sink: { write } }, core.server).seenFrom('::ffff:10.0.0.9');
   const ask = (method: string, target: string, body?: object, headers: Record<string, string> = {}) => {
     const identity = headers['authorization'] ? undefined : ADMIN;

@@ -4,7 +4,7 @@ import { systemOriginator } from '../../../../server/wiring/system-originator.js
 import { AuditedClient } from '../../../../gateway/audit/audited-client.js';
 import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
 import type { Originator } from '../../../../runtime/writes/resource-client.js';
-import { auditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
+import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { startStage } from '../../../harness/stage.js';
 
@@ -25,7 +25,7 @@ async function audited(t: ExecutionContext, ...rules: readonly object[]) {
   t.teardown(() => controlPlane.stop());
   const events: any[] = [];
   const sink = { write: async (line: string) => void events.push(JSON.parse(line)) };
-  const policy = auditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
+  const policy = parseAuditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
   const clientOf = (originator: Originator) => controlPlane.clientFor('test').as(originator);
   const parts = { policy, clock, sink, kinds: controlPlane.kinds };
   return { events, client: new AuditedClient(parts, systemOriginator('job-controller'), clientOf) };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { type Asked, ruleFor } from '../../../../gateway/audit/rule-for.js';
-import { auditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
+import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
 
 const JANE = { name: 'jane', groups: ['dev', 'system:authenticated'] };
 const asked = (resource: string, more: Partial<Asked> = {}): Asked => {
@@ -11,7 +11,11 @@ const asked = (resource: string, more: Partial<Asked> = {}): Asked => {
 const path = (text: string): Asked => asked('', { path: text, namespace: undefined, name: undefined });
 
 const matches = (rule: object, request: Asked, user: typeof JANE | 'nobody' = JANE) => {
-  const policy = auditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'Request', ...rule }] });
+  const policy = parseAuditPolicy({
+    apiVersion: 'audit.k8s.io/v1',
+    kind: 'Policy',
+    rules: [{ level: 'Request', ...rule }],
+  });
   return ruleFor(policy, user === 'nobody' ? undefined : user, request) !== undefined;
 };
 const core = (resources: string[], resourceNames: string[] = []) => ({
@@ -62,7 +66,7 @@ test('a refused login has no user, so rules for users leave it', (t) => {
 
 test('of two rules that match, the first counts', (t) => {
   const rules = [{ level: 'None', verbs: ['get'] }, { level: 'Metadata' }];
-  const policy = auditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
+  const policy = parseAuditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
   t.is(ruleFor(policy, JANE, asked('pods'))?.level, 'None');
   t.is(ruleFor(policy, JANE, asked('pods', { verb: 'list' }))?.level, 'Metadata');
 });

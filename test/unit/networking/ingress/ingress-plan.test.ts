@@ -2,7 +2,7 @@ import test from 'ava';
 import { countsOn } from '../../../../networking/proxy/edge-plan.js';
 import { flawsOf } from '../../../harness/edge-table-flaws.js';
 import { weakCertificate } from '../../../harness/rsa-certificate.js';
-import type { IngressItem } from '../../../../schemas/messages/edge-feeds.js';
+import type { IngressItem } from '../../../../schemas/messages/ingress-feeds.js';
 import {
   anIngress,
   aService,

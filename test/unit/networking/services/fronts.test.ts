@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { EndItem, EndsItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
+import type { EndpointItem, EndpointSliceItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
 import { frontsOf } from '../../../../networking/services/fronts.js';
 
 const place = { node: 'a', zone: 'z1', addresses: ['192.0.2.1'] };
@@ -7,12 +7,12 @@ const port = { name: '', protocol: 'TCP', port: 80 } as const;
 const plain: ServiceItem = { type: 'ClusterIP', clusterIPs: ['10.96.0.5'], ports: [port] };
 const onNode: ServiceItem = { ...plain, clusterIPs: [], ports: [{ ...port, nodePort: 30_080 }] };
 
-type State = Partial<EndItem>;
+type State = Partial<EndpointItem>;
 const leaving: State = { ready: false, serving: true, terminating: true };
 const unready: State = { ready: false };
 
 /** The ends 10.1.0.1, 10.1.0.2 … in these states; without a node they are on `b`. */
-const ends = (...states: State[]): EndsItem => ({
+const ends = (...states: State[]): EndpointSliceItem => ({
   service: 'shop/web',
   family: 'IPv4',
   ports: [{ name: '', protocol: 'TCP', port: 8_080 }],
@@ -149,7 +149,7 @@ test('each port leads to the ends of its own name, and what has no number leads 
 });
 
 test('a Service of both families leads to the ends of each, and one end counts once though two slices have it', (t) => {
-  const six: EndsItem = { ...ends({ addresses: ['fd00::1'] }), family: 'IPv6' };
+  const six: EndpointSliceItem = { ...ends({ addresses: ['fd00::1'] }), family: 'IPv6' };
   const fronts = frontsOf({ ...plain, clusterIPs: ['10.96.0.5', 'fd96::5'] }, [ends({}), ends({}), six], place);
   t.deepEqual(
     fronts.map(({ ends: list }) => list.map(({ address }) => address)),

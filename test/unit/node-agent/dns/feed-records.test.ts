@@ -1,6 +1,6 @@
 import test from 'ava';
 import { FeedRecords, type FeedItems } from '../../../../node-agent/dns/feed-records.js';
-import type { EndsItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
+import type { EndpointSliceItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
 
 class Items<Item> implements FeedItems<Item> {
   readonly items = new Map<string, Item>();
@@ -25,7 +25,7 @@ const aService = (more: Partial<ServiceItem> = {}): ServiceItem => ({
   ports: [http],
   ...more,
 });
-const aSlice = (service: string, ...addresses: readonly string[]): EndsItem => ({
+const aSlice = (service: string, ...addresses: readonly string[]): EndpointSliceItem => ({
   service,
   family: 'IPv4',
   ports: [
@@ -36,7 +36,11 @@ const aSlice = (service: string, ...addresses: readonly string[]): EndsItem => (
 });
 
 function aCluster() {
-  const feeds = { services: new Items<ServiceItem>(), ends: new Items<EndsItem>(), namespaces: new Items<true>() };
+  const feeds = {
+    services: new Items<ServiceItem>(),
+    ends: new Items<EndpointSliceItem>(),
+    namespaces: new Items<true>(),
+  };
   const time = { ms: 5_000 };
   return { ...feeds, time, records: new FeedRecords(feeds, () => time.ms) };
 }

@@ -7,13 +7,18 @@ import { KeptFeeds } from '../../../../node-agent/dns/kept-feeds.js';
 import { HeardFeed } from '../../../../node-agent/feeds/heard-feed.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
-import { endsFeed, type EndsItem, serviceFeed, type ServiceItem } from '../../../../schemas/messages/service-feeds.js';
+import {
+  endpointSliceFeed,
+  type EndpointSliceItem,
+  serviceFeed,
+  type ServiceItem,
+} from '../../../../schemas/messages/service-feeds.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
 
 const heard = () => ({
   services: new HeardFeed(serviceFeed),
-  ends: new HeardFeed(endsFeed),
+  ends: new HeardFeed(endpointSliceFeed),
   namespaces: new HeardFeed(namespaceFeed),
 });
 
@@ -26,7 +31,7 @@ function tell<Item>(
 }
 
 const web: ServiceItem = { type: 'ClusterIP', clusterIPs: [], ports: [] };
-const ends: EndsItem = {
+const ends: EndpointSliceItem = {
   service: 'shop/web',
   family: 'IPv4',
   ports: [],
@@ -40,14 +45,14 @@ test('an agent that starts alone answers with what it knew last, until it hears 
   const first = heard();
   const kept = await KeptFeeds.open(first, parts);
   tell(first.services, serviceFeed, [['shop/web', web]]);
-  tell(first.ends, endsFeed, [['shop/web-x', ends]]);
+  tell(first.ends, endpointSliceFeed, [['shop/web-x', ends]]);
   await kept.stop();
 
   const second = heard();
   const { feeds } = await KeptFeeds.open(second, parts);
   const records = new FeedRecords(feeds, () => 0);
   t.is(records.service('shop', 'web')?.ends[0]?.address, '10.0.0.1');
-  tell(second.ends, endsFeed, []);
+  tell(second.ends, endpointSliceFeed, []);
   t.deepEqual(records.service('shop', 'web')?.ends, []);
   tell(second.services, serviceFeed, []);
   t.is(records.service('shop', 'web'), undefined);

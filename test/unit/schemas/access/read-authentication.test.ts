@@ -1,11 +1,11 @@
 import test from 'ava';
-import { authenticationConfiguration } from '../../../../schemas/access/read-authentication.js';
+import { parseAuthenticationConfiguration } from '../../../../schemas/access/read-authentication.js';
 
 const OWN = 'https://own.test';
 const ISSUER = { url: 'https://login.test', audiences: ['troupe'] };
 const USERNAME = { claim: 'sub', prefix: '' };
 const read = (...jwt: readonly object[]) =>
-  authenticationConfiguration(
+  parseAuthenticationConfiguration(
     { apiVersion: 'apiserver.config.k8s.io/v1beta1', kind: 'AuthenticationConfiguration', jwt },
     [OWN],
   );

@@ -1,8 +1,8 @@
 import test from 'ava';
-import { authorizationConfiguration } from '../../../../schemas/access/read-authorization.js';
+import { parseAuthorizationConfiguration } from '../../../../schemas/access/read-authorization.js';
 
 const read = (...authorizers: readonly object[]) =>
-  authorizationConfiguration({
+  parseAuthorizationConfiguration({
     apiVersion: 'apiserver.config.k8s.io/v1',
     kind: 'AuthorizationConfiguration',
     authorizers,

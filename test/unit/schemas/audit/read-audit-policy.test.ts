@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { auditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
+import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
 import { readSettings } from '../../../../schemas/encoding/yaml/read-settings.js';
 import { root } from '../../../harness/source-rules.js';
 
 const policy = (rules: string, more = '') =>
-  auditPolicy(readSettings(`apiVersion: audit.k8s.io/v1\nkind: Policy\n${more}\nrules: ${rules}`));
+  parseAuditPolicy(readSettings(`apiVersion: audit.k8s.io/v1\nkind: Policy\n${more}\nrules: ${rules}`));
 
 test("a rule leaves out its own stages and the policy's, and its word on managed fields counts", (t) => {
   const [first, second] = policy(
@@ -51,15 +51,15 @@ for (const [rules, message] of refused)
 
 test("a group with its version is refused, and so is another kind's file", (t) => {
   t.throws(() => policy('[{level: None, resources: [{group: apps/v1}]}]'), { message: /resources\[0\]\.group/ });
-  t.throws(() => auditPolicy({ apiVersion: 'audit.k8s.io/v1beta1', kind: 'Policy' }), {
+  t.throws(() => parseAuditPolicy({ apiVersion: 'audit.k8s.io/v1beta1', kind: 'Policy' }), {
     message: /the file must have/,
   });
-  t.throws(() => auditPolicy(null), { message: /the file must have/ });
+  t.throws(() => parseAuditPolicy(null), { message: /the file must have/ });
 });
 
 test("the example's rules never log what is in secrets and tokens", (t) => {
   const file = readFileSync(path.join(root, 'deploy', 'examples', 'audit-policy.yaml'));
-  const [first] = auditPolicy(readSettings(file));
+  const [first] = parseAuditPolicy(readSettings(file));
   t.is(first?.level, 'Metadata');
   t.deepEqual(first?.resources[0]?.resources, ['secrets', 'configmaps', 'serviceaccounts/token']);
   t.deepEqual(first?.resources[1], { group: 'authentication.k8s.io', resources: [], resourceNames: [] });

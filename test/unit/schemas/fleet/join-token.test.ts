@@ -1,5 +1,10 @@
 import test from 'ava';
-import { type JoinToken, JoinTokenError, joinTokenIn, joinTokenText } from '../../../../schemas/fleet/join-token.js';
+import {
+  type JoinToken,
+  JoinTokenError,
+  parseJoinToken,
+  encodeJoinToken,
+} from '../../../../schemas/fleet/join-token.js';
 
 const token: JoinToken = {
   isControl: false,
@@ -12,20 +17,20 @@ const token: JoinToken = {
 };
 
 test('a token says all that it was made of, in one word', (t) => {
-  const text = joinTokenText(token);
+  const text = encodeJoinToken(token);
   t.regex(text, /^troupe1\.[\w-]{1,160}$/);
-  t.deepEqual(joinTokenIn(text), token);
-  t.true(joinTokenIn(joinTokenText({ ...token, isControl: true })).isControl);
+  t.deepEqual(parseJoinToken(text), token);
+  t.true(parseJoinToken(encodeJoinToken({ ...token, isControl: true })).isControl);
   for (const isControl of [false, true]) {
     const replacing = { ...token, isControl, isReplacing: true };
-    t.deepEqual(joinTokenIn(joinTokenText(replacing)), replacing);
+    t.deepEqual(parseJoinToken(encodeJoinToken(replacing)), replacing);
   }
 });
 
 test('what was not copied whole, or is something else, is no token', (t) => {
-  const text = joinTokenText(token);
+  const text = encodeJoinToken(token);
   const none = (word: string, why: RegExp) =>
-    t.throws(() => joinTokenIn(word), { instanceOf: JoinTokenError, message: why });
+    t.throws(() => parseJoinToken(word), { instanceOf: JoinTokenError, message: why });
   none(text.slice(0, -1), /incomplete or corrupted/);
   none(text.replace('.', '.A'), /incomplete or corrupted/);
   none('troupe1.', /incomplete or corrupted/);

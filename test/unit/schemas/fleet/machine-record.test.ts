@@ -1,12 +1,12 @@
 import test from 'ava';
-import { isRecord, type MachineRecord } from '../../../../schemas/fleet/machine-record.js';
+import { isMachineRecord, type MachineRecord } from '../../../../schemas/fleet/machine-record.js';
 
 const bus = `U${'A'.repeat(55)}`;
 const record: MachineRecord = { name: 'm4', since: '2026-12-23T00:00:00.000Z', keys: { agent: { bus } } };
 
 test('nothing that a machine sends can become more than a name or a key in the servers’ files', (t) => {
-  t.true(isRecord(record));
-  t.true(isRecord({ ...record, address: 'fd00::1', keys: { host: { bus, store: 'ab'.repeat(32) } } }));
+  t.true(isMachineRecord(record));
+  t.true(isMachineRecord({ ...record, address: 'fd00::1', keys: { host: { bus, store: 'ab'.repeat(32) } } }));
   const wrong: readonly object[] = [
     { name: 'm4\nuser evil on nopass' },
     { name: '../m4' },
@@ -17,5 +17,5 @@ test('nothing that a machine sends can become more than a name or a key in the s
     { keys: { host: { bus, store: 'ab ~*' } } },
     { keys: { admin: { bus } } },
   ];
-  for (const fields of wrong) t.false(isRecord({ ...record, ...fields }), JSON.stringify(fields));
+  for (const fields of wrong) t.false(isMachineRecord({ ...record, ...fields }), JSON.stringify(fields));
 });

@@ -4,9 +4,9 @@ import {
   FLEET_FILE,
   type Fleet,
   FleetFileError,
-  fleetIn,
-  ownControl,
-  secretsBeside,
+  parseFleetFile,
+  localControlPlaneNode,
+  fleetSecretFiles,
 } from '../../../../schemas/fleet/machines.js';
 
 const fleet: Fleet = {
@@ -20,12 +20,12 @@ const fleet: Fleet = {
 };
 
 test('what was written is read', (t) => {
-  t.deepEqual(fleetIn(JSON.stringify(fleet)), fleet);
+  t.deepEqual(parseFleetFile(JSON.stringify(fleet)), fleet);
 });
 
 test('a file that a process could misread is refused in one line', (t) => {
   const refused = (text: string, why: RegExp) =>
-    t.throws(() => fleetIn(text), { instanceOf: FleetFileError, message: why });
+    t.throws(() => parseFleetFile(text), { instanceOf: FleetFileError, message: why });
   refused('{', /no JSON/);
   refused('null', /newer version/);
   refused(JSON.stringify({ ...fleet, format: 2 }), /newer version/);
@@ -34,12 +34,12 @@ test('a file that a process could misread is refused in one line', (t) => {
 });
 
 test('a machine that is no control machine runs pods alone', (t) => {
-  t.is(ownControl(fleet)?.address, '10.0.0.1');
-  t.is(ownControl({ ...fleet, machine: 'm4' }), undefined);
+  t.is(localControlPlaneNode(fleet)?.address, '10.0.0.1');
+  t.is(localControlPlaneNode({ ...fleet, machine: 'm4' }), undefined);
 });
 
 test('each secret has a file of its own beside the one that anybody may read', (t) => {
-  const files = Object.values(secretsBeside).map((name) => path.resolve(path.dirname(FLEET_FILE), name));
+  const files = Object.values(fleetSecretFiles).map((name) => path.resolve(path.dirname(FLEET_FILE), name));
   t.is(new Set([FLEET_FILE, ...files]).size, files.length + 1);
   for (const file of files) t.true(file.startsWith('/etc/troupe/'));
 });

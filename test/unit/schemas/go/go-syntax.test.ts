@@ -4,7 +4,7 @@ import { patchedObject } from '../../../../actors/resources/update.js';
 import { parseRequestUrl } from '../../../../runtime/services/request-url.js';
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
 import { timeZoneNames } from '../../../../schemas/go/time-zones.js';
-import { whyNoStoredTimeZone, whyNoTimeZone } from '../../../../schemas/kinds/batch/time-zone.js';
+import { findStoredTimeZoneError, findTimeZoneError } from '../../../../schemas/kinds/batch/time-zone.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { parseLabelSelector } from '../../../../schemas/meta/label-selector.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
@@ -100,9 +100,10 @@ test('every zone of Node is a valid time zone, and a stored CronJob keeps the zo
     [],
     'add these to schemas/go/time-zones.ts',
   );
-  for (const name of ['Asia/Calcutta', 'Asia/Kolkata', 'Etc/GMT+1', 'US/Pacific']) t.is(whyNoTimeZone(name), undefined);
-  for (const name of ['europe/berlin', 'PST']) t.is(whyNoStoredTimeZone(name), undefined);
-  for (const name of ['+01:00', 'Local', 'Mars/Olympus', '']) t.truthy(whyNoStoredTimeZone(name));
+  for (const name of ['Asia/Calcutta', 'Asia/Kolkata', 'Etc/GMT+1', 'US/Pacific'])
+    t.is(findTimeZoneError(name), undefined);
+  for (const name of ['europe/berlin', 'PST']) t.is(findStoredTimeZoneError(name), undefined);
+  for (const name of ['+01:00', 'Local', 'Mars/Olympus', '']) t.truthy(findStoredTimeZoneError(name));
 });
 
 test('CEL reads URLs, numbers, times and zones as Go does', (t) => {

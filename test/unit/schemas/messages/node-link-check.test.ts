@@ -1,24 +1,24 @@
 import test from 'ava';
 import { BadRequestError } from '../../../../schemas/errors.js';
-import { checkedUp, type UpMethod, upMethod } from '../../../../schemas/messages/node-link-check.js';
+import { validateUpMessage, type UpMethod, parseUpMethod } from '../../../../schemas/messages/node-link-check.js';
 import { fc } from '../../../harness/fast-check.js';
 import { goodMessages, spoiltMessages } from './up-messages.js';
 
 test('what agents say passes as it is, and what the protocol does not name is dropped', (t) => {
   for (const [method, message] of Object.entries(goodMessages('node-a', 'u-1'))) {
-    t.deepEqual(checkedUp(method as UpMethod, message) as unknown, message, method);
-    t.deepEqual(checkedUp(method as UpMethod, { ...message, more: 1 }) as unknown, message, method);
+    t.deepEqual(validateUpMessage(method as UpMethod, message) as unknown, message, method);
+    t.deepEqual(validateUpMessage(method as UpMethod, { ...message, more: 1 }) as unknown, message, method);
   }
-  t.deepEqual(checkedUp('heartbeat', { incarnation: 'one', desiredRevision: 0, status: undefined }), {
+  t.deepEqual(validateUpMessage('heartbeat', { incarnation: 'one', desiredRevision: 0, status: undefined }), {
     incarnation: 'one',
     desiredRevision: 0,
   });
 });
 
 test('only methods of the protocol are methods', (t) => {
-  t.is(upMethod('report'), 'report');
+  t.is(parseUpMethod('report'), 'report');
   for (const method of ['wake', 'stop', 'start', 'constructor', '__proto__', 'toString', ''])
-    t.is(upMethod(method), undefined, method);
+    t.is(parseUpMethod(method), undefined, method);
 });
 
 test('names that would reach other keys, lists without end and wrong types are refused by their place', (t) => {
@@ -40,14 +40,14 @@ test('names that would reach other keys, lists without end and wrong types are r
     ['register', { node: { metadata: {} }, incarnation: 'one' }, /^register\.node\.metadata\.name /],
   ];
   for (const [method, message, expected] of refusals)
-    t.throws(() => checkedUp(method, message), { instanceOf: BadRequestError, message: expected });
+    t.throws(() => validateUpMessage(method, message), { instanceOf: BadRequestError, message: expected });
 });
 
 test('whatever one place of a message holds, it passes or is refused as a bad request', (t) => {
   fc.assert(
     fc.property(spoiltMessages('node-a', 'u-1'), ({ method, message }) => {
       try {
-        checkedUp(method as UpMethod, message);
+        validateUpMessage(method as UpMethod, message);
       } catch (error) {
         if (!(error instanceof BadRequestError)) throw error;
       }

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { agentsConcern, mergedStatus } from '../../../../schemas/messages/pod-status-merge.js';
+import { agentFingerprint, mergePodStatus } from '../../../../schemas/messages/pod-status-merge.js';
 import type { Pod, PodStatus } from '../../../../schemas/meta/object.js';
 
 const aPod = (status: object, metadata: object = {}) =>
@@ -17,7 +17,7 @@ test('conditions of others stay, and the scheduler keeps the time of its own', (
     phase: 'Running',
     conditions: [condition('Ready'), condition('PodScheduled', { lastTransitionTime: 'now', observedGeneration: 2 })],
   };
-  const merged = mergedStatus(pod, reported as unknown as PodStatus)!;
+  const merged = mergePodStatus(pod, reported as unknown as PodStatus)!;
   t.is(merged.nominatedNodeName, 'n');
   t.deepEqual(merged.conditions as unknown, [
     condition('Ready'),
@@ -28,25 +28,28 @@ test('conditions of others stay, and the scheduler keeps the time of its own', (
 
 test('a pod that has ended stays so, and the same report twice commits nothing', (t) => {
   const pod = aPod({ phase: 'Failed', reason: 'Evicted' });
-  t.is(mergedStatus(pod, { phase: 'Running' }), undefined);
-  t.is(mergedStatus(pod, { phase: 'Succeeded' })?.phase, 'Failed');
-  const merged = mergedStatus(aPod({}), { phase: 'Running' })!;
-  t.is(mergedStatus(aPod(merged), { phase: 'Running' }), undefined);
+  t.is(mergePodStatus(pod, { phase: 'Running' }), undefined);
+  t.is(mergePodStatus(pod, { phase: 'Succeeded' })?.phase, 'Failed');
+  const merged = mergePodStatus(aPod({}), { phase: 'Running' })!;
+  t.is(mergePodStatus(aPod(merged), { phase: 'Running' }), undefined);
   const stored = aPod({ ...merged, podIP: '10.0.0.1', phase: 'Running' });
-  t.is(mergedStatus(stored, { phase: 'Running', podIP: '10.0.0.1' }), undefined, 'the same in another order');
+  t.is(mergePodStatus(stored, { phase: 'Running', podIP: '10.0.0.1' }), undefined, 'the same in another order');
 });
 
 test('an agent is told of deletions, labels and gates, but not of its own reports', (t) => {
-  const base = agentsConcern(aPod({ phase: 'Pending' }));
-  t.is(agentsConcern(aPod({ phase: 'Running', conditions: [condition('Ready')] })), base);
-  t.not(agentsConcern(aPod({ phase: 'Pending', conditions: [condition('example.com/gate')] })), base);
-  t.not(agentsConcern(aPod({ phase: 'Pending' }, { deletionTimestamp: 'now' })), base);
-  t.not(agentsConcern(aPod({ phase: 'Pending' }, { labels: { a: 'b' } })), base);
+  const base = agentFingerprint(aPod({ phase: 'Pending' }));
+  t.is(agentFingerprint(aPod({ phase: 'Running', conditions: [condition('Ready')] })), base);
+  t.not(agentFingerprint(aPod({ phase: 'Pending', conditions: [condition('example.com/gate')] })), base);
+  t.not(agentFingerprint(aPod({ phase: 'Pending' }, { deletionTimestamp: 'now' })), base);
+  t.not(agentFingerprint(aPod({ phase: 'Pending' }, { labels: { a: 'b' } })), base);
 });
 
 test("what an agent has saved of others' conditions doesn't replace what they say now", (t) => {
   const gate = (status: string) => condition('example.com/archived', { status });
   const saved = { phase: 'Succeeded', conditions: [condition('Ready'), gate('False')] };
-  const merged = mergedStatus(aPod({ phase: 'Succeeded', conditions: [gate('True')] }), saved as unknown as PodStatus)!;
+  const merged = mergePodStatus(
+    aPod({ phase: 'Succeeded', conditions: [gate('True')] }),
+    saved as unknown as PodStatus,
+  )!;
   t.deepEqual(merged.conditions as unknown, [condition('Ready'), gate('True')]);
 });

@@ -1,12 +1,16 @@
 import test from 'ava';
-import { endsFeed, serviceFeed } from '../../../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../../../schemas/messages/service-feeds.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 
 const metadata = { namespace: 'shop', name: 'web', uid: 'u', labels: { 'kubernetes.io/service-name': 'web' } };
 const service = (spec: object, status = {}) =>
   serviceFeed.project({ apiVersion: 'v1', kind: 'Service', metadata, spec, status } as unknown as KubeObject);
 const slice = (more: object, labels: Record<string, string> = metadata.labels) =>
-  endsFeed.project({ metadata: { ...metadata, labels }, addressType: 'IPv4', ...more } as unknown as KubeObject);
+  endpointSliceFeed.project({
+    metadata: { ...metadata, labels },
+    addressType: 'IPv4',
+    ...more,
+  } as unknown as KubeObject);
 
 test('a plain Service says its addresses and ports, and nothing that is usual', (t) => {
   const spec = {

@@ -1,11 +1,11 @@
 import test from 'ava';
 import {
   encodeCanonical,
-  LikeMetadata,
-  metadataIn,
+  SharedMetadataReader,
+  readMetadata,
   parseCanonical,
   splice,
-  spliceOffsetIn,
+  findSpliceOffset,
 } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { fc } from '../../../harness/fast-check.js';
@@ -23,8 +23,8 @@ test('the metadata alone are what the whole object has, with and without managed
     fc.property(objects, fc.constantFrom('', managed), fc.boolean(), (metadata, managedFields, isVersioned) => {
       const object = { kind: 'A', apiVersion: 'v1', metadata: { name: 'x', uid: 'u', ...metadata }, data: { a: '}' } };
       const stored = encodeCanonical(object as unknown as KubeObject, managedFields);
-      const bytes = isVersioned ? splice(stored, spliceOffsetIn(stored), '12') : stored;
-      t.deepEqual(metadataIn(bytes), parseCanonical(bytes).metadata);
+      const bytes = isVersioned ? splice(stored, findSpliceOffset(stored), '12') : stored;
+      t.deepEqual(readMetadata(bytes), parseCanonical(bytes).metadata);
     }),
     { numRuns: 1_000 },
   );
@@ -40,11 +40,11 @@ test('what objects have alike in their metadata is right for each of them, in wh
   const one = fc.tuple(own, fc.constantFrom('', managed), fc.nat(2));
   fc.assert(
     fc.property(fc.array(objects, { minLength: 3, maxLength: 3 }), fc.array(one, { maxLength: 10 }), (rests, list) => {
-      const reader = new LikeMetadata();
+      const reader = new SharedMetadataReader();
       for (const [metadata, managedFields, i] of list) {
         const object = { kind: 'A', apiVersion: 'v1', metadata: { ...metadata, ...rests[i] }, data: {} };
         const bytes = encodeCanonical(object as unknown as KubeObject, managedFields);
-        t.deepEqual({ ...reader.in(bytes), ...metadata }, { ...metadataIn(bytes), ...metadata });
+        t.deepEqual({ ...reader.read(bytes), ...metadata }, { ...readMetadata(bytes), ...metadata });
       }
     }),
     { numRuns: 1_000 },
@@ -53,6 +53,6 @@ test('what objects have alike in their metadata is right for each of them, in wh
 
 test('metadata that are cut short are damaged', (t) => {
   const bytes = encodeCanonical({ kind: 'A', apiVersion: 'v1', metadata: { name: 'x', uid: 'u' } } as KubeObject);
-  t.throws(() => metadataIn(bytes.subarray(0, -3)), { instanceOf: SyntaxError });
-  t.throws(() => new LikeMetadata().in(bytes.subarray(0, -3)), { instanceOf: SyntaxError });
+  t.throws(() => readMetadata(bytes.subarray(0, -3)), { instanceOf: SyntaxError });
+  t.throws(() => new SharedMetadataReader().read(bytes.subarray(0, -3)), { instanceOf: SyntaxError });
 });

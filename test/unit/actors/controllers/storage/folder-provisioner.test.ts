@@ -4,7 +4,7 @@ import { FolderProvisioner } from '../../../../../actors/controllers/storage/fol
 import { NodeAwayError } from '../../../../../runtime/reconcile/node-folders.js';
 import { ServiceUnavailableError } from '../../../../../schemas/errors.js';
 import { folderClass } from '../../../../../schemas/kinds/storage/folder-volumes.js';
-import type { VolumeFolder } from '../../../../../schemas/messages/node-link.js';
+import type { VolumeDirectory } from '../../../../../schemas/messages/node-link.js';
 import { Stage } from '../fakes.js';
 
 const [VOLUMES, CLAIMS, CLASSES] = [
@@ -48,7 +48,7 @@ async function start() {
   const stage = new Stage();
   const asked: string[] = [];
   const machine = { refuse: undefined as Error | undefined };
-  const answer = (what: string, node: string, { namespace, claim, volume }: VolumeFolder) => {
+  const answer = (what: string, node: string, { namespace, claim, volume }: VolumeDirectory) => {
     asked.push(`${what} ${namespace}/${claim} ${volume} on ${node}`);
     if (machine.refuse) throw machine.refuse;
   };

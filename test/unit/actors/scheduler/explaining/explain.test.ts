@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { PlacementExplained } from '../../../../../schemas/messages/placement.js';
+import type { PlacementExplanation } from '../../../../../schemas/messages/placement.js';
 import { aNode, aPod, Hall } from '../auction/hall.js';
 
 const open = async (...nodes: any[]) => {
@@ -11,7 +11,7 @@ const open = async (...nodes: any[]) => {
 };
 
 const explain = async (hall: Hall, name: string) =>
-  (await hall.auctioneer.explain({ key: `default/${name}` as never })) as PlacementExplained;
+  (await hall.auctioneer.explain({ key: `default/${name}` as never })) as PlacementExplanation;
 
 test('for a pod that waits, all that stands in the way is told, of each node once, with what would have to change', async (t) => {
   const hall = await open(

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { actorLines } from '../../../../../cli/commands/actors/actor-view.js';
 import { hostLines, shardLines } from '../../../../../cli/commands/actors/hosts-view.js';
-import type { HostReport, LivingReport, ShardReport } from '../../../../../schemas/messages/admin.js';
+import type { HostReport, RunningActorReport, ShardReport } from '../../../../../schemas/messages/admin.js';
 
 const aShard = (slot: number, facts: Partial<ShardReport> = {}): ShardReport => ({
   slot,
@@ -14,7 +14,7 @@ const aShard = (slot: number, facts: Partial<ShardReport> = {}): ShardReport => 
   ...facts,
 });
 
-const aLink = (i: number, facts: Partial<LivingReport> = {}): LivingReport => ({
+const aLink = (i: number, facts: Partial<RunningActorReport> = {}): RunningActorReport => ({
   address: `node-link/n${i}`,
   waiting: 0,
   restarts: 0,

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { IssuedTokens } from '../../../../../gateway/access/jwt/issued-tokens.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
-import { authenticationConfiguration } from '../../../../../schemas/access/read-authentication.js';
+import { parseAuthenticationConfiguration } from '../../../../../schemas/access/read-authentication.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 import { aKey, signedBy } from '../../../../harness/token-issuer.js';
 
@@ -23,7 +23,7 @@ function tokensOf(
     asked.push(url);
     return url.endsWith('/keys') ? { keys: [KEY.jwk] } : { issuer: URL, jwks_uri: `${URL}/keys` };
   };
-  const tokens = new IssuedTokens(authenticationConfiguration(file, ['https://own.test']).issuers, {
+  const tokens = new IssuedTokens(parseAuthenticationConfiguration(file, ['https://own.test']).issuers, {
     get,
     clock,
     logger: silentLogger,

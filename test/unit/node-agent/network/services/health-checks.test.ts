@@ -2,7 +2,7 @@ import net, { type AddressInfo } from 'node:net';
 import test from 'ava';
 import { HealthChecks } from '../../../../../node-agent/network/services/health-checks.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
-import type { EndItem, EndsItem, ServiceItem } from '../../../../../schemas/messages/service-feeds.js';
+import type { EndpointItem, EndpointSliceItem, ServiceItem } from '../../../../../schemas/messages/service-feeds.js';
 
 async function freePort(): Promise<number> {
   const server = net.createServer().listen(0, '127.0.0.1');
@@ -18,7 +18,7 @@ const service = (healthCheckNodePort: number): ServiceItem => ({
   ports: [],
   healthCheckNodePort,
 });
-const slice = (...ends: Partial<EndItem>[]): EndsItem => ({
+const slice = (...ends: Partial<EndpointItem>[]): EndpointSliceItem => ({
   service: 'shop/web',
   family: 'IPv4',
   ports: [],

@@ -7,8 +7,8 @@ import type { ServiceRules } from '../../../../../node-agent/network/services/se
 import { silentLogger } from '../../../../../runtime/process/logger.js';
 import type { FeedSnapshot, NodeFeed } from '../../../../../schemas/messages/node-link-feeds.js';
 import {
-  type EndsItem,
-  endsFeed,
+  type EndpointSliceItem,
+  endpointSliceFeed,
   type ServiceItem,
   serviceFeed,
 } from '../../../../../schemas/messages/service-feeds.js';
@@ -21,7 +21,7 @@ const web: ServiceItem = {
   clusterIPs: ['10.96.0.5'],
   ports: [{ name: '', protocol: 'TCP', port: 80 }],
 };
-const endsOf = (service: string, ...addresses: string[]): EndsItem => ({
+const endsOf = (service: string, ...addresses: string[]): EndpointSliceItem => ({
   service,
   family: 'IPv4',
   ports: [{ name: '', protocol: 'TCP', port: 8_080 }],
@@ -29,7 +29,11 @@ const endsOf = (service: string, ...addresses: string[]): EndsItem => ({
 });
 
 function startFollower() {
-  const [services, ends, zones] = [new HeardFeed(serviceFeed), new HeardFeed(endsFeed), new HeardFeed(zoneFeed)];
+  const [services, ends, zones] = [
+    new HeardFeed(serviceFeed),
+    new HeardFeed(endpointSliceFeed),
+    new HeardFeed(zoneFeed),
+  ];
   const told: string[] = [];
   const fronts = new Map<string, readonly string[]>();
   let isBroken = false;

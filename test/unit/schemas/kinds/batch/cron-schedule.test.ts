@@ -1,8 +1,8 @@
 import test from 'ava';
-import { type Schedule, scheduleOf } from '../../../../../schemas/kinds/batch/cron-schedule.js';
+import { type Schedule, parseSchedule } from '../../../../../schemas/kinds/batch/cron-schedule.js';
 import { formatTime } from '../../../../../schemas/meta/time.js';
 
-const schedule = (text: string) => scheduleOf(text) as Schedule;
+const schedule = (text: string) => parseSchedule(text) as Schedule;
 const ms = (text: string) => Date.parse(text);
 
 function runsAfter(text: string, after: string, zone?: string, count = 3): string[] {

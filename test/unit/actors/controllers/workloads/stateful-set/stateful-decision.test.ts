@@ -2,7 +2,7 @@ import test from 'ava';
 import { decideStateful } from '../../../../../../actors/controllers/workloads/stateful-set/stateful-decision.js';
 import { statefulPodsView } from '../../../../../../actors/controllers/workloads/stateful-set/stateful-pod.js';
 import { statefulSet } from '../../../../../../schemas/kinds/apps/stateful-set.js';
-import type { ControllerRevision, StatefulSet, Ties } from '../../../../../../schemas/meta/object.js';
+import type { ControllerRevision, StatefulSet, OwnershipInfo } from '../../../../../../schemas/meta/object.js';
 import { aPod, controlledBy, nowMs, textOf } from '../workload-cases.js';
 
 function aSet(spec: object = {}, image = 'x', more: object = {}): StatefulSet {
@@ -172,12 +172,14 @@ test('pods that end count as replicas, but not as those of a revision', (t) => {
 });
 
 const claims = { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: { accessModes: ['ReadWriteOnce'] } }] };
-const aClaim = (more: object = {}): Map<string, Ties> =>
-  new Map([['default/data-db-0', { key: 'default/data-db-0', namespace: 'default', uid: 'c', ...more } as Ties]]);
+const aClaim = (more: object = {}): Map<string, OwnershipInfo> =>
+  new Map([
+    ['default/data-db-0', { key: 'default/data-db-0', namespace: 'default', uid: 'c', ...more } as OwnershipInfo],
+  ]);
 const setRef = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid: 'u', controller: true };
 const podRef = { apiVersion: 'v1', kind: 'Pod', name: 'db-0', uid: 'uid-db-0', controller: true };
 
-function writesOf(spec: object, known: Map<string, Ties>, pods: readonly string[] = []) {
+function writesOf(spec: object, known: Map<string, OwnershipInfo>, pods: readonly string[] = []) {
   const plan = decide(aSet({ replicas: 1, ...claims, ...spec }), [current], { pods: pods.map(aMember), claims: known });
   const writes = plan.steps!.flatMap((step) => ('write' in step ? step.write : [])) as any[];
   return { writes, text: textOf(plan.steps) };
@@ -203,7 +205,7 @@ test('a claim that is going holds up its pod', (t) => {
 test('claims belong to whoever takes them along', (t) => {
   const ofDeleted = writesOf(retention('Delete', 'Retain'), new Map()).writes[0].create;
   t.like(ofDeleted.metadata.ownerReferences[0], setRef);
-  const references = (spec: object, known: Map<string, Ties>) =>
+  const references = (spec: object, known: Map<string, OwnershipInfo>) =>
     writesOf(spec, known, ['0 new ready']).writes.map(({ by }) => by.metadata.ownerReferences);
   const none = retention('Retain', 'Retain');
   t.like(references(retention('Delete', 'Retain'), aClaim())[0][0], setRef);

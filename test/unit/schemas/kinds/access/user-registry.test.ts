@@ -1,5 +1,9 @@
 import test from 'ava';
-import { isForgotten, peopleIn, personKey } from '../../../../../schemas/kinds/access/people.js';
+import {
+  isRevocationExpired,
+  readRegisteredUsers,
+  registeredUserKey,
+} from '../../../../../schemas/kinds/access/user-registry.js';
 
 const DAY_MS = 86_400_000;
 const now = Date.UTC(2026, 5, 1);
@@ -7,19 +11,19 @@ const at = (days: number) => new Date(now + days * DAY_MS).toISOString();
 
 test('each name has a key of its own that a ConfigMap takes', (t) => {
   const names = ['jane', 'Jane', 'jane@example.com', 'jane_example.com', 'jane_40_example.com', 'jané', 'j+a', '😀'];
-  const keys = names.map(personKey);
+  const keys = names.map(registeredUserKey);
   t.is(new Set(keys).size, names.length);
   for (const key of keys) t.regex(key, /^[-._a-zA-Z0-9]+$/);
-  t.is(personKey('jane.doe-1'), 'jane.doe-1');
+  t.is(registeredUserKey('jane.doe-1'), 'jane.doe-1');
 });
 
 test('what is no person is left out, whoever wrote it', (t) => {
   const jane = { name: 'jane', groups: ['dev'], until: at(1) };
   const texts = ['', '{', 'null', '[]', '{"name":1,"groups":[]}', '{"name":"x"}', '{"name":"x","groups":[],"until":1}'];
   const data = { jane: JSON.stringify(jane), ...Object.fromEntries(texts.map((text, i) => [`no${i}`, text])) };
-  t.deepEqual([...peopleIn({ data })], [['jane', jane]]);
-  t.is(peopleIn({}).size, 0);
-  t.is(peopleIn(undefined).size, 0);
+  t.deepEqual([...readRegisteredUsers({ data })], [['jane', jane]]);
+  t.is(readRegisteredUsers({}).size, 0);
+  t.is(readRegisteredUsers(undefined).size, 0);
 });
 
 for (const [title, person, forgotten] of [
@@ -30,6 +34,6 @@ for (const [title, person, forgotten] of [
   ['has no times at all', {}, true],
 ] as const) {
   test(`who ${title} is ${forgotten ? '' : 'not '}forgotten`, (t) => {
-    t.is(isForgotten({ name: 'jane', groups: [], ...person }, now), forgotten);
+    t.is(isRevocationExpired({ name: 'jane', groups: [], ...person }, now), forgotten);
   });
 }

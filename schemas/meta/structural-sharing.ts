@@ -7,7 +7,7 @@ type Fields = Record<string, unknown>;
  * Returns `next` with every part that equals its counterpart in `previous` replaced by that counterpart; `previous`
  * itself if they are entirely equal. Absent and undefined fields are equal. Mutates neither argument.
  */
-export function withSharedParts(next: unknown, previous: unknown): unknown {
+export function shareEqualParts(next: unknown, previous: unknown): unknown {
   if (next === previous || typeof next !== 'object' || typeof previous !== 'object') return next;
   if (next === null || previous === null || Array.isArray(next) !== Array.isArray(previous)) return next;
   return Array.isArray(next)
@@ -18,7 +18,7 @@ export function withSharedParts(next: unknown, previous: unknown): unknown {
 function sharedItems(next: readonly unknown[], previous: readonly unknown[]): readonly unknown[] {
   let made: unknown[] | undefined;
   for (let i = 0; i < next.length; i++) {
-    const item = withSharedParts(next[i], previous[i]);
+    const item = shareEqualParts(next[i], previous[i]);
     if (made) made.push(item);
     else if (item !== previous[i] || i >= previous.length) made = [...previous.slice(0, i), item];
   }
@@ -30,7 +30,7 @@ function sharedFields(next: Fields, previous: Fields): Fields {
   let count = 0;
   for (const name in next) {
     if (next[name] === undefined) continue;
-    const value = withSharedParts(next[name], previous[name]);
+    const value = shareEqualParts(next[name], previous[name]);
     if (!made && value === previous[name]) {
       count++;
       continue;

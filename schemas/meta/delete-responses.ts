@@ -2,7 +2,7 @@
  * Types for which DELETE returns the deleted object instead of a Status. Clients generated from Kubernetes' OpenAPI
  * documents can decode nothing else.
  */
-export const ANSWERS_DELETED_OBJECT: ReadonlySet<string> = new Set([
+export const RETURNS_DELETED_OBJECT: ReadonlySet<string> = new Set([
   'persistentvolumeclaims',
   'persistentvolumes',
   'pods',

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { defaultRoles } from '../../../../../schemas/kinds/access/default-roles.js';
-import { reconciledRole } from '../../../../../schemas/kinds/access/reconciled-role.js';
+import { reconcileDefaultRole } from '../../../../../schemas/kinds/access/reconcile-default-role.js';
 
 const find = (kind: string, name: string): any =>
   structuredClone(defaultRoles().find((object) => object.kind === kind && object.metadata.name === name));
@@ -11,24 +11,24 @@ test('a default role gets the rules that it lacks and keeps what people have add
   const everything = { verbs: ['*'], apiGroups: [''], resources: ['*'] };
   const others = expected.rules.filter(({ apiGroups }: any) => apiGroups.some((group: string) => group !== ''));
   const metadata = { name: expected.metadata.name, labels: { mine: 'yes' }, annotations: {} };
-  const next = reconciledRole({ ...expected, metadata, rules: [own, everything] }, expected) as any;
+  const next = reconcileDefaultRole({ ...expected, metadata, rules: [own, everything] }, expected) as any;
   t.deepEqual(next.rules, [own, everything, ...others]);
   t.deepEqual(next.metadata.labels, { 'kubernetes.io/bootstrapping': 'rbac-defaults', mine: 'yes' });
-  t.is(reconciledRole(next, expected), next, 'nothing is left to do');
+  t.is(reconcileDefaultRole(next, expected), next, 'nothing is left to do');
 });
 
 test('every default is as it should be, and a protected one may be as it likes', (t) => {
-  for (const object of defaultRoles()) t.is(reconciledRole(object as any, structuredClone(object)), object);
+  for (const object of defaultRoles()) t.is(reconcileDefaultRole(object as any, structuredClone(object)), object);
   const annotations = { 'rbac.authorization.kubernetes.io/autoupdate': 'false' };
   const kept = { ...expected, metadata: { name: 'x', annotations }, rules: [] };
-  t.is(reconciledRole(kept, expected), kept);
+  t.is(reconcileDefaultRole(kept, expected), kept);
 });
 
 test('a binding gets its subjects back, and is made anew if it is to another role', (t) => {
   const binding = find('ClusterRoleBinding', 'system:basic-user');
   const mine = { kind: 'User', name: 'me', apiGroup: 'rbac.authorization.k8s.io' };
-  const next = reconciledRole({ ...binding, subjects: [mine] }, binding) as any;
+  const next = reconcileDefaultRole({ ...binding, subjects: [mine] }, binding) as any;
   t.deepEqual(next.subjects, [mine, ...binding.subjects]);
   const other = { ...binding, roleRef: { ...binding.roleRef, name: 'admin' } };
-  t.is(reconciledRole(other, binding), binding);
+  t.is(reconcileDefaultRole(other, binding), binding);
 });

@@ -5,14 +5,14 @@ import type { KubeObject } from '../../meta/object.js';
 import type { NewObject } from '../core/bootstrap-objects.js';
 import { AUTO_UPDATE } from './default-roles.js';
 import { RBAC_GROUP } from './role.js';
-import { hasRight, singleRights } from './single-right.js';
+import { grantsPermission, splitIntoPermissions } from './single-permission.js';
 
 /**
  * Returns `existing` plus the labels, annotations, rules, selectors and subjects of `expected` that it lacks. Returns
  * `existing` itself if it lacks none, is protected by `autoupdate: "false"`, or is not an RBAC object. Returns
  * `expected` itself if the binding refers to another role: roleRef is immutable, so the binding must be recreated.
  */
-export function reconciledRole(existing: KubeObject, expected: NewObject): KubeObject | NewObject {
+export function reconcileDefaultRole(existing: KubeObject, expected: NewObject): KubeObject | NewObject {
   const { metadata } = existing;
   if (!existing.apiVersion.startsWith(`${RBAC_GROUP}/`) || metadata.annotations?.[AUTO_UPDATE] === 'false')
     return existing;
@@ -50,4 +50,4 @@ const union = <T extends object>(own: readonly T[], more: readonly T[]): readonl
 /** Whether every permission of the rule is granted by one of the others. Nearly always, one of them is identical. */
 const isCovered = (rule: IPolicyRule, others: readonly IPolicyRule[]): boolean =>
   others.some((other) => deepEqual(rule, other)) ||
-  singleRights(rule).every((right) => others.some((other) => hasRight(other, right)));
+  splitIntoPermissions(rule).every((right) => others.some((other) => grantsPermission(other, right)));

@@ -24,7 +24,7 @@ export interface SettledCharge {
 }
 
 /** The usage that the quota controller has computed. */
-export interface Count {
+export interface QuotaUsage {
   readonly hard: Amounts;
   readonly used: Amounts;
   /** IDs of the charges whose objects are included in `used`, or have since been deleted. */
@@ -32,8 +32,8 @@ export interface Count {
 }
 
 /** The fields are applied in the order listed. */
-export interface Account {
-  readonly count?: Count;
+export interface QuotaAccounting {
+  readonly count?: QuotaUsage;
   readonly settled?: readonly SettledCharge[];
   readonly charges?: readonly Charge[];
 }

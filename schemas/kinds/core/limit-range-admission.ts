@@ -20,19 +20,19 @@ interface Limit {
 export type LimitRange = KubeObject & { readonly spec?: { readonly limits?: readonly Limit[] } };
 
 /** Sets the containers' missing requests and limits in place. Returns false if none were missing. */
-export function giveLimits({ metadata, spec }: Pod, { spec: range }: LimitRange): boolean {
+export function applyDefaultLimits({ metadata, spec }: Pod, { spec: range }: LimitRange): boolean {
   const limit = range?.limits?.find(({ type }) => type === 'Container');
   if (!limit) return false;
   const given = [
-    ...(spec.containers ?? []).flatMap((one) => givenTo(one, 'container', limit)),
-    ...(spec.initContainers ?? []).flatMap((one) => givenTo(one, 'init container', limit)),
+    ...(spec.containers ?? []).flatMap((one) => applyToContainer(one, 'container', limit)),
+    ...(spec.initContainers ?? []).flatMap((one) => applyToContainer(one, 'init container', limit)),
   ];
   if (given.length === 0) return false;
   metadata.annotations = { ...metadata.annotations, [ANNOTATION]: `LimitRanger plugin set: ${given.join('; ')}` };
   return true;
 }
 
-function givenTo(container: Container, what: string, limit: Limit): string[] {
+function applyToContainer(container: Container, what: string, limit: Limit): string[] {
   const lists = { request: ['requests', limit.defaultRequest], limit: ['limits', limit.default] } as const;
   return Object.entries(lists).flatMap(([title, [which, defaults = {}]]) => {
     const own: Requirements = container.resources ?? {};
@@ -44,7 +44,7 @@ function givenTo(container: Container, what: string, limit: Limit): string[] {
 }
 
 /** Returns Kubernetes' message if a pod or PersistentVolumeClaim violates the LimitRange, otherwise undefined. */
-export function whyOutOfRange(type: string, object: KubeObject, { spec }: LimitRange): string | undefined {
+export function findLimitRangeViolation(type: string, object: KubeObject, { spec }: LimitRange): string | undefined {
   const problems = (spec?.limits ?? []).flatMap((limit) =>
     type === 'pods' ? problemsOfPod(object as Pod, limit) : problemsOfClaim(object, limit),
   );
@@ -74,10 +74,10 @@ function problemsOfClaim({ spec }: KubeObject, { type, min, max }: Limit): strin
   if (type !== 'PersistentVolumeClaim') return [];
   const requests: ResourceList = spec?.resources?.requests ?? {};
   return [
-    ...each(min, (name, least) => tooLittle(`minimum ${name} usage per ${type} is ${least}`, least, requests[name])),
+    ...each(min, (name, least) => checkMin(`minimum ${name} usage per ${type} is ${least}`, least, requests[name])),
     ...each(max, (name, most) => {
       const rule = `maximum ${name} usage per ${type} is ${most}`;
-      return requests[name] === undefined ? `${rule}.  No request is specified` : tooMuch(rule, most, requests[name]);
+      return requests[name] === undefined ? `${rule}.  No request is specified` : checkMax(rule, most, requests[name]);
     }),
   ];
 }
@@ -85,15 +85,15 @@ function problemsOfClaim({ spec }: KubeObject, { type, min, max }: Limit): strin
 function problemsOf({ type, min, max, maxLimitRequestRatio }: Limit, { requests = {}, limits = {} }: Requirements) {
   return [
     ...each(min, (name, least) =>
-      tooLittle(`minimum ${name} usage per ${type} is ${least}`, least, requests[name], limits[name]),
+      checkMin(`minimum ${name} usage per ${type} is ${least}`, least, requests[name], limits[name]),
     ),
     ...each(max, (name, most) => {
       const rule = `maximum ${name} usage per ${type} is ${most}`;
       if (limits[name] === undefined) return `${rule}.  No limit is specified`;
-      return tooMuch(rule, most, requests[name], limits[name]);
+      return checkMax(rule, most, requests[name], limits[name]);
     }),
     ...each(maxLimitRequestRatio, (name, most) =>
-      tooFar(`${name} max limit to request ratio per ${type} is ${most}`, most, requests[name], limits[name]),
+      checkRatio(`${name} max limit to request ratio per ${type} is ${most}`, most, requests[name], limits[name]),
     ),
   ];
 }
@@ -105,20 +105,20 @@ const each = (list: ResourceList = {}, problemOf: (name: string, amount: Amount)
     .sort()
     .flatMap((name) => problemOf(name, list[name]!) ?? []);
 
-function tooLittle(rule: string, least: Amount, request?: Amount, limit?: Amount): string | undefined {
+function checkMin(rule: string, least: Amount, request?: Amount, limit?: Amount): string | undefined {
   if (request === undefined) return `${rule}.  No request is specified`;
   if (compareQuantities(request, least) < 0) return `${rule}, but request is ${request}`;
   return limit !== undefined && compareQuantities(limit, least) < 0 ? `${rule}, but limit is ${limit}` : undefined;
 }
 
-function tooMuch(rule: string, most: Amount, request?: Amount, limit?: Amount): string | undefined {
+function checkMax(rule: string, most: Amount, request?: Amount, limit?: Amount): string | undefined {
   if (limit !== undefined && compareQuantities(limit, most) > 0) return `${rule}, but limit is ${limit}`;
   return request !== undefined && compareQuantities(request, most) > 0
     ? `${rule}, but request is ${request}`
     : undefined;
 }
 
-function tooFar(rule: string, most: Amount, request: Amount = 0, limit: Amount = 0): string | undefined {
+function checkRatio(rule: string, most: Amount, request: Amount = 0, limit: Amount = 0): string | undefined {
   if (milliOf(request) === 0) return `${rule}, but no request is specified or request is 0`;
   if (milliOf(limit) === 0) return `${rule}, but no limit is specified or limit is 0`;
   const ratio = milliOf(limit) / milliOf(request);

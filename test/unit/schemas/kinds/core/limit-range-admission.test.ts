@@ -1,5 +1,8 @@
 import test from 'ava';
-import { giveLimits, whyOutOfRange } from '../../../../../schemas/kinds/core/limits-of-range.js';
+import {
+  applyDefaultLimits,
+  findLimitRangeViolation,
+} from '../../../../../schemas/kinds/core/limit-range-admission.js';
 
 const metadata = { name: 'x', namespace: 'default', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
 const aRange = (type: string, limit: object) => ({
@@ -36,7 +39,7 @@ test('containers get what they don’t say, and the pod tells which that was', (
       initContainers: [container('i', undefined, { cpu: '5' })],
     },
   );
-  t.true(giveLimits(pod, range));
+  t.true(applyDefaultLimits(pod, range));
   const resourcesOf = ({ resources }: any) => resources;
   t.deepEqual(pod.spec.containers.map(resourcesOf), [
     { requests: { cpu: '1', memory: '1Mi' }, limits: { cpu: '2', memory: '1Gi' } },
@@ -51,9 +54,9 @@ test('containers get what they don’t say, and the pod tells which that was', (
     'kubernetes.io/limit-ranger':
       'LimitRanger plugin set: cpu, memory request for container a; cpu, memory limit for container a; memory request for container b; memory limit for container b; cpu, memory request for init container i; memory limit for init container i',
   });
-  t.false(giveLimits(pod, range), 'a second time there is nothing to give');
+  t.false(applyDefaultLimits(pod, range), 'a second time there is nothing to give');
   const other = aPod([container('a')]);
-  t.false(giveLimits(other, aRange('Pod', { max: { cpu: '1' } })));
+  t.false(applyDefaultLimits(other, aRange('Pod', { max: { cpu: '1' } })));
   t.deepEqual(other, aPod([container('a')]));
 });
 
@@ -170,7 +173,7 @@ for (const [title, type, limit, pod, why] of [
   ['a rule for claims is none for pods', 'PersistentVolumeClaim', { max: { storage: '1' } }, aPod([container('a')])],
 ] as const) {
   test(`a LimitRange and a pod: ${title}`, (t) => {
-    t.is(whyOutOfRange('pods', pod, aRange(type, limit)), why);
+    t.is(findLimitRangeViolation('pods', pod, aRange(type, limit)), why);
   });
 }
 
@@ -182,7 +185,7 @@ test('a claim of storage may ask for what is in between', (t) => {
     metadata,
     spec: { resources: { requests: storage ? { storage } : {} } },
   });
-  const whyNot = (storage?: string) => whyOutOfRange('persistentvolumeclaims', claim(storage), range);
+  const whyNot = (storage?: string) => findLimitRangeViolation('persistentvolumeclaims', claim(storage), range);
   t.is(whyNot('2Gi'), undefined);
   t.is(whyNot('1Mi'), 'minimum storage usage per PersistentVolumeClaim is 1Gi, but request is 1Mi');
   t.is(whyNot('5Gi'), 'maximum storage usage per PersistentVolumeClaim is 4Gi, but request is 5Gi');

@@ -1,12 +1,12 @@
 /** Splits RBAC rules into individual permissions, to check whether a set of rules covers another rule. Pure. */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 
-const PARTS = ['verbs', 'apiGroups', 'resources', 'resourceNames', 'nonResourceURLs'] as const;
+const RULE_FIELDS = ['verbs', 'apiGroups', 'resources', 'resourceNames', 'nonResourceURLs'] as const;
 
 /** One verb on one resource, one named object, or one non-resource URL. */
-export type SingleRight = Readonly<Record<(typeof PARTS)[number], string | undefined>>;
+export type SinglePermission = Readonly<Record<(typeof RULE_FIELDS)[number], string | undefined>>;
 
-const NO_RIGHT: SingleRight = {
+const EMPTY_PERMISSION: SinglePermission = {
   verbs: undefined,
   apiGroups: undefined,
   resources: undefined,
@@ -14,19 +14,19 @@ const NO_RIGHT: SingleRight = {
   nonResourceURLs: undefined,
 };
 
-export function singleRights(rule: IPolicyRule): readonly SingleRight[] {
-  let rights = [NO_RIGHT];
-  for (const part of PARTS) {
+export function splitIntoPermissions(rule: IPolicyRule): readonly SinglePermission[] {
+  let permissions = [EMPTY_PERMISSION];
+  for (const part of RULE_FIELDS) {
     const values = rule[part]?.length ? rule[part] : [undefined];
-    rights = rights.flatMap((right) => values.map((value) => ({ ...right, [part]: value })));
+    permissions = permissions.flatMap((permission) => values.map((value) => ({ ...permission, [part]: value })));
   }
-  return rights;
+  return permissions;
 }
 
-export const hasRight = (rule: IPolicyRule, right: SingleRight): boolean =>
-  PARTS.every((part) => allows(rule, part, right[part]));
+export const grantsPermission = (rule: IPolicyRule, permission: SinglePermission): boolean =>
+  RULE_FIELDS.every((part) => allows(rule, part, permission[part]));
 
-function allows(rule: IPolicyRule, part: keyof SingleRight, value: string | undefined): boolean {
+function allows(rule: IPolicyRule, part: keyof SinglePermission, value: string | undefined): boolean {
   const values = rule[part] ?? [];
   if (part === 'resourceNames') return values.length === 0 || (value !== undefined && values.includes(value));
   if (value === undefined) return values.length === 0;

@@ -4,13 +4,13 @@
  */
 import { keyOf } from '../../meta/object.js';
 
-const PLACE = { namespace: 'kube-system', name: 'people' };
-export const PEOPLE = { type: 'configmaps', ...PLACE, key: keyOf(PLACE.namespace, PLACE.name) };
+const LOCATION = { namespace: 'kube-system', name: 'people' };
+export const USER_REGISTRY = { type: 'configmaps', ...LOCATION, key: keyOf(LOCATION.namespace, LOCATION.name) };
 /** The limit ensures that all entries fit into one ConfigMap. */
-export const PEOPLE_MAX = 2_000;
+export const REGISTERED_USERS_MAX = 2_000;
 
 /** Times are in RFC 3339 format. */
-export interface Person {
+export interface RegisteredUser {
   readonly name: string;
   readonly groups: readonly string[];
   /** When the latest certificate was issued, and when it expires. Absent for a removed user. */
@@ -26,35 +26,37 @@ export const BACKDATED_MS = 5 * 60_000;
 export const CERTIFICATE_LIFE_MAX_MS = 365 * 24 * 3_600_000;
 
 /** Encodes a user name as a valid, unique ConfigMap key. */
-export function personKey(name: string): string {
+export function registeredUserKey(name: string): string {
   const escaped = (sign: string) => `_${Buffer.from(sign).toString('hex')}_`;
   return name.replaceAll(/[^a-zA-Z0-9.-]/gu, escaped);
 }
 
 const isText = (value: unknown): boolean => value === undefined || typeof value === 'string';
 
-function personOf(text: string): Person | undefined {
+function parseUser(text: string): RegisteredUser | undefined {
   try {
-    const person = JSON.parse(text) as Person;
+    const person = JSON.parse(text) as RegisteredUser;
     const { name, groups, since, until, refusedBefore } = person;
-    const isPerson = typeof name === 'string' && Array.isArray(groups);
-    return isPerson && [since, until, refusedBefore].every(isText) ? person : undefined;
+    const isUser = typeof name === 'string' && Array.isArray(groups);
+    return isUser && [since, until, refusedBefore].every(isText) ? person : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** Returns the users by key. Invalid entries, such as manual edits, are skipped. */
-export function peopleIn(configMap: Readonly<Record<string, unknown>> | undefined): ReadonlyMap<string, Person> {
-  const people = new Map<string, Person>();
+export function readRegisteredUsers(
+  configMap: Readonly<Record<string, unknown>> | undefined,
+): ReadonlyMap<string, RegisteredUser> {
+  const people = new Map<string, RegisteredUser>();
   for (const [key, text] of Object.entries((configMap?.['data'] ?? {}) as Readonly<Record<string, string>>)) {
-    const person = personOf(text);
+    const person = parseUser(text);
     if (person) people.set(key, person);
   }
   return people;
 }
 
 /** Whether the user was removed so long ago that all of their certificates have expired. */
-export function isForgotten({ until, refusedBefore }: Person, nowMs: number): boolean {
+export function isRevocationExpired({ until, refusedBefore }: RegisteredUser, nowMs: number): boolean {
   return until === undefined && !(Date.parse(refusedBefore ?? '') + CERTIFICATE_LIFE_MAX_MS > nowMs);
 }

@@ -1,17 +1,17 @@
 import test from 'ava';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
-import { withSharedParts } from '../../../../schemas/meta/shared-parts.js';
+import { shareEqualParts } from '../../../../schemas/meta/structural-sharing.js';
 import { fc } from '../../../harness/fast-check.js';
 
 test('what is equal comes from the previous object, what is not from the next', (t) => {
   const previous = { spec: { a: { x: 1 }, b: [{ y: 1 }, { y: 2 }] }, gone: { z: 1 } };
   const next = { spec: { a: { x: 1 }, b: [{ y: 1 }, { y: 3 }] } };
-  const made = withSharedParts(next, previous) as typeof previous;
+  const made = shareEqualParts(next, previous) as typeof previous;
   t.deepEqual(made as unknown, next);
   t.is(made.spec.a, previous.spec.a);
   t.is(made.spec.b[0], previous.spec.b[0]);
   t.is(made.spec.b[1], next.spec.b[1]);
-  t.is(withSharedParts(structuredClone(previous), previous), previous);
+  t.is(shareEqualParts(structuredClone(previous), previous), previous);
 });
 
 test('it says the same as the next object, and neither is changed', (t) => {
@@ -27,7 +27,7 @@ test('it says the same as the next object, and neither is changed', (t) => {
   fc.assert(
     fc.property(value, value, (next, previous) => {
       const texts = [JSON.stringify(next), JSON.stringify(previous)];
-      const made = withSharedParts(next, previous);
+      const made = shareEqualParts(next, previous);
       t.true(deepEqual(made, next));
       if (deepEqual(next, previous)) t.is(made, previous);
       t.deepEqual([JSON.stringify(next), JSON.stringify(previous)], texts);
