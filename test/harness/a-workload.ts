@@ -1,4 +1,4 @@
-/** Objects that integration tests apply, with as little in them as can be. */
+/** Minimal manifests for integration tests. */
 
 export interface WorkloadOptions {
   readonly replicas?: number;
@@ -36,7 +36,7 @@ export function aPod(name: string, { container, pod, ...rest }: WorkloadOptions 
   };
 }
 
-/** Has a disk. Each start of its pod adds a line to a file there that only its user can read. */
+/** A StatefulSet with a volume. Each pod start appends a line to a file that only the pod's user can read. */
 export const aDatabase = (image: string, pod: object = {}): object => ({
   apiVersion: 'apps/v1',
   kind: 'StatefulSet',

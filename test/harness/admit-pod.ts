@@ -1,4 +1,4 @@
-/** A new pod as the admission plug-ins complete it, changed in place, for tests of their rules together. */
+/** Applies the admission plugins' defaults to a new pod in place, to test their rules together. */
 import { giveTolerations } from '../../admission/plugins/default-toleration-seconds.js';
 import { givePriority } from '../../admission/plugins/priority.js';
 import { giveAccount } from '../../admission/plugins/service-account.js';

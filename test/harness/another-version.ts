@@ -1,4 +1,4 @@
-/** Today's program as if it were a later one, for upgrades in a lab. */
+/** Disguises the current build as a later version, for upgrades in a lab. */
 import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { root } from './source-rules.js';
 const inBundle = ({ version, format, formatOldest }: Release): string =>
   `{version:"${version}",format:${format},formatOldest:${formatOldest}}`;
 
-/** Answers its folder, which is gone with this process. It has another content, and so another name. */
+/** Returns its directory, which is deleted at exit. The content differs, so the build has another ID. */
 export function anotherVersion(its: Release = release): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-next-'));
   process.once('exit', () => rmSync(folder, { recursive: true }));

@@ -1,4 +1,4 @@
-/** Roles, bindings and requests by chance, few enough of each that they often meet. */
+/** Generates roles, bindings and requests from so few values that they often match. */
 import type { ModelObject, ModelRequest, ModelRule, ModelSubject } from './rbac-model.js';
 
 type Pick = (below: number) => number;
@@ -36,7 +36,7 @@ function anySubject(pick: Pick, isNamespaced: boolean): ModelSubject {
   return isNamespaced && isOften(pick, 50) ? account : { ...account, namespace: oneOf(pick, NAMESPACES) };
 }
 
-/** A role or a binding, which may be to a role that isn't there. */
+/** Returns a role, or a binding whose role may not exist. */
 export function anyRbacObject(pick: Pick): ModelObject {
   const isNamespaced = isOften(pick, 60);
   const metadata = { name: oneOf(pick, ROLES), ...(isNamespaced ? { namespace: oneOf(pick, NAMESPACES) } : {}) };

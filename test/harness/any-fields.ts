@@ -1,6 +1,7 @@
 /**
- * Objects that the decoder lets through and that hardly any rule likes, from the type table. What a number gives is part of recorded answers: after a change here, or in
- * minimal-objects.ts, `test/oracle/kubernetes/ask-kubernetes.ts` must record them anew.
+ * Generates objects from the type table that decode but rarely pass validation. The oracle's recorded answers depend on
+ * the output: after a change here or in minimal-objects.ts, record them again with
+ * `test/oracle/kubernetes/ask-kubernetes.ts`.
  */
 import { type FieldShape, type ScalarType, typeNamed } from '../../schemas/openapi/table.js';
 
@@ -39,7 +40,7 @@ const VALUES: Readonly<Record<ScalarType, readonly unknown[]>> = {
   any: [{}, 1, 'x', [], { a: { b: 1 } }],
 };
 
-/** Legal for the decoder, and hardly ever for a rule. `pick` gives a whole number below its argument. */
+/** Returns a value that decodes but is rarely valid. `pick` returns an integer below its argument. */
 function anyValue(field: FieldShape, pick: Pick, depth: number): unknown {
   const one = () => {
     if (field.ref) return anyFields(field.ref, pick, depth + 1);
@@ -52,17 +53,17 @@ function anyValue(field: FieldShape, pick: Pick, depth: number): unknown {
   return field.shape === 'map' ? Object.fromEntries(entries) : {};
 }
 
-/** Fields of the type, but for its metadata. */
+/** Generates the type's fields except for metadata. */
 export function anyFields(schema: string, pick: Pick, depth = 0): Record<string, unknown> {
   const object: Record<string, unknown> = {};
   for (const [name, field] of Object.entries(typeNamed(schema)?.fields ?? {})) {
-    // Few fields far inside, else objects have no end.
+    // Deeper levels get fewer fields, so that objects stay finite.
     if (field.ref !== META && pick(depth + 2) === 0 && depth < 9) object[name] = anyValue(field, pick, depth);
   }
   return object;
 }
 
-/** Whole numbers below the argument, the same for the same seed (mulberry32). */
+/** Returns a seeded generator (mulberry32) of integers below its argument. */
 export function picksOf(seed: number): Pick {
   let state = seed;
   return (below) => {

@@ -1,4 +1,4 @@
-/** The API over a whole control plane in memory, without sockets: for tests of what a client sees of several parts together. */
+/** The API of a whole in-memory control plane, without sockets, for tests of several components together. */
 import { NodeFolders } from '../../runtime/reconcile/node-folders.js';
 import { controllers } from '../../actors/controllers/registry.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
@@ -18,7 +18,7 @@ import { type Stage, startStage } from './stage.js';
 
 const ADMIN = authenticated({ name: 'admin', groups: ['system:masters'] });
 
-/** Headers of a request for what `kubectl get` prints. */
+/** Request headers for the table that `kubectl get` prints. */
 export const AS_TABLE = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
 
 export class ApiStage {
@@ -27,13 +27,13 @@ export class ApiStage {
     readonly core: GatewayCore,
   ) {}
 
-  /** Ends with the test. `controllers`: those that run, by name. */
+  /** Stops with the test. `controllers` names the controllers to run. */
   static async start(
     t: { teardown(end: () => void): void },
     options: {
       controllers?: readonly string[];
       plugIns?: readonly AdmissionPlugIn[];
-      /** With types that are defined when they are asked for. */
+      /** Serves the types whose definitions are created on first use. */
       isOffering?: true;
     } & Pick<GatewayOptions, 'post' | 'podBinder' | 'podStreams' | 'authorizer'> = {},
   ): Promise<ApiStage> {
@@ -77,14 +77,14 @@ export class ApiStage {
     return askerOf(this.core);
   }
 
-  /** The body. Rejects, with the message, where the request is refused. */
+  /** Returns the response body. Rejects with the status message if the request fails. */
   async ok(method: string, target: string, body?: unknown, headers?: Readonly<Record<string, string>>) {
     const answer = await this.request(method, target, body, headers);
     if (answer.status >= 300) throw new Error(`${answer.status} ${answer.body.message}`);
     return answer.body;
   }
 
-  /** Begins a watch. */
+  /** Starts a watch. */
   async watch(target: string): Promise<FakeSink> {
     const headers = { 'content-type': 'application/json' };
     const answer = await this.core.server.handle({ method: 'GET', target, headers, body: undefined, identity: ADMIN });
@@ -94,7 +94,7 @@ export class ApiStage {
     return sink;
   }
 
-  /** Lets time go on until it holds. */
+  /** Advances the clock until the condition is true. */
   async until(holds: () => boolean | Promise<boolean>): Promise<void> {
     for (let i = 0; !(await holds()); i++) {
       if (i > 5_000) throw new Error(`never: ${holds.toString()}`);

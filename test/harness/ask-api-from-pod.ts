@@ -1,10 +1,13 @@
-/** What a program in a pod gets from the API. Only there the Service's address is this cluster's alone: on the machine, rules of clusters beside it may come first. */
+/**
+ * Sends an API request from inside a pod. On the host, the rules of another cluster could match the Service address
+ * first.
+ */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import type { KubectlSession } from './kubectl-session.js';
 
-/** The test image has no TLS, so this machine's Node asks, within the pod's network. */
+/** The test image has no TLS client, so the host's Node sends the request from the pod's network namespace. */
 const program = `
   const { CA: ca, TOKEN: token, URL: url } = process.env;
   require('node:https')
@@ -12,7 +15,7 @@ const program = `
     .on('error', ({ message }) => console.log(message));
 `;
 
-/** The status, or the error's words. The caller is the default service account of the session's namespace. */
+/** Returns the status or the error message. The caller is the default service account of the session's namespace. */
 export async function askApiFromPod(k: KubectlSession, pod: string, path: string, host = '10.96.0.1'): Promise<string> {
   const [{ containerID }] = (await k.get(`pod ${pod}`)).status.containerStatuses;
   const { State } = await new Docker().getContainer(containerID.replace('docker://', '')).inspect();

@@ -4,7 +4,7 @@ import { formatDuration, formatTimestamp } from '../../schemas/cel/values/time.j
 import { typeNameOf } from '../../schemas/cel/values/type-name.js';
 import { Duration, Optional, Timestamp, TypeValue, Uint, type Value } from '../../schemas/cel/values/value.js';
 
-/** A value as an expression that gives it, as cel-go's types.Format writes it. */
+/** Formats a value as a CEL expression, like cel-go's types.Format. */
 export function celText(value: Value): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number') return doubleText(value);
@@ -28,7 +28,7 @@ export function celText(value: Value): string {
     .join(', ')}}`;
 }
 
-/** Without an exponent, and with a point in any case. */
+/** Always has a decimal point and never an exponent. */
 function doubleText(value: number): string {
   if (Number.isNaN(value)) return 'double("NaN")';
   if (!Number.isFinite(value)) return `double("${value}")`;

@@ -1,4 +1,4 @@
-/** PKCS#10 requests as clients send them: base64 of PEM. */
+/** Builds PKCS#10 requests as clients send them: base64-encoded PEM. */
 import { generateKeyPairSync, sign } from 'node:crypto';
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import { bitString, integer, octetString, oid, sequence, setOf, tagged, utf8String } from '../../gateway/access/der.js';
@@ -11,7 +11,7 @@ const pem = (type: string, der: Buffer) =>
 
 const asBase64 = (text: string) => Buffer.from(text).toString('base64');
 
-/** Signs nothing and lets nobody be a kubelet, for clusters whose certificates no test looks at. */
+/** A CA that signs nothing and accepts no kubelet, for tests that do not use certificates. */
 export const authority: CertificateAuthority = {
   sign: async () => {
     throw new Error('no authority');
@@ -23,15 +23,15 @@ interface RequestOptions {
   readonly curve?: 'P-256';
   readonly isForged?: boolean;
   readonly groups?: readonly string[];
-  /** Stands before the name as a common name of its own. */
+  /** An additional common name, placed before the user's. */
   readonly alias?: string;
-  /** Tags of general names: 1 email, 2 DNS, 6 URI, 7 address. */
+  /** The tags are those of X.509 general names: 1 email, 2 DNS, 6 URI, 7 IP address. */
   readonly names?: readonly (readonly [tag: number, value: string | Buffer])[];
 }
 
 const part = (type: string, text: string) => setOf(sequence(oid(type), utf8String(text)));
 
-/** The attribute that asks for extensions, with alternative names as the only one. */
+/** Builds the extension request attribute, with subject alternative names as its only extension. */
 function wantedNames(names: RequestOptions['names'] = []): Buffer {
   if (names.length === 0) return tagged(0, true);
   const list = sequence(...names.map(([tag, value]) => tagged(tag, false, Buffer.from(value))));
@@ -39,7 +39,7 @@ function wantedNames(names: RequestOptions['names'] = []): Buffer {
   return tagged(0, true, sequence(oid('1.2.840.113549.1.9.14'), setOf(extensions)));
 }
 
-/** Signed with its own new key; `isForged` by another one. */
+/** The request is signed with its own new key, or with another key if `isForged` is set. */
 export function aCertificateRequest(user: string, options: RequestOptions = {}): string {
   const makeKeys = () =>
     options.curve ? generateKeyPairSync('ec', { namedCurve: options.curve }) : generateKeyPairSync('ed25519');

@@ -1,4 +1,4 @@
-/** A lab for an npm script that checks something there: started with all that it takes, and removed whatever happens. */
+/** Starts a lab for a `check:*` script, and removes it however the check ends. */
 import path from 'node:path';
 import { Lab } from '../../tools/lab/lab.js';
 import { Progress } from '../../server/process/progress.js';
@@ -7,7 +7,7 @@ import { ensureServer } from '../../tools/test-runner/test-servers.js';
 
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
-/** The exit code is 1 where the check answers false or rejects. */
+/** Sets exit code 1 if the check returns false or rejects. */
 export async function checkInLab(
   machines: number,
   check: (lab: Lab, progress: Progress) => Promise<boolean>,

@@ -1,18 +1,18 @@
-/** Another commit of this repository with a build of its own, in a temporary folder. */
+/** Checks out and builds another commit of this repository in a temporary directory. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The root folder of the build that measures. */
+/** The root directory of the running build. */
 export const ownRoot = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** The root of another build: `from` is a commit, or the folder of a checkout that is built already. */
+/** Returns the root of another build. `from` is a commit, or the directory of a checkout that is already built. */
 export const buildOf = (from: string, say: (text: string) => void): string =>
   existsSync(path.join(from, 'build')) ? path.resolve(from) : checkOut(from, say);
 
-/** The folder goes with the process. Throws where there is no such commit, or where it can't be built. */
+/** The directory is deleted at exit. Throws if the commit does not exist or does not build. */
 function checkOut(commit: string, say: (text: string) => void): string {
   const hash = git('rev-parse', '--verify', '--end-of-options', `${commit}^{commit}`).toString().trim();
   const root = mkdtempSync(path.join(tmpdir(), 'troupe-beside-'));
@@ -24,13 +24,13 @@ function checkOut(commit: string, say: (text: string) => void): string {
   return root;
 }
 
-/** Which of them the project names itself changes nothing that is installed. */
+/** Whether a package is a direct dependency does not affect what is installed. */
 function packagesOf(root: string): string {
   const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
   return JSON.stringify({ ...packages, '': undefined });
 }
 
-/** Hard links, or copies on another disk. With other packages the build installs its own. */
+/** Uses hard links, or copies across file systems. A build with other dependencies installs its own. */
 function shareModules(root: string): void {
   if (packagesOf(root) !== packagesOf(ownRoot) || !existsSync(path.join(ownRoot, 'node_modules'))) return;
   const from = path.join(ownRoot, 'node_modules');
@@ -40,7 +40,7 @@ function shareModules(root: string): void {
   } catch {
     copy('-a');
   }
-  // The build may write these anew, and through a link it would write ours.
+  // The other build may rewrite these files, which would change ours through a hard link.
   for (const name of ['.troupe-installed', '.package-lock.json']) {
     const file = path.join(root, 'node_modules', name);
     rmSync(file, { force: true });

@@ -1,4 +1,4 @@
-/** Troupe in its cluster setting as an operator starts it: nats-server, redis-server, hosts, gateways and agents, each a process of its own. */
+/** Runs Troupe as separate processes: nats-server, redis-server, hosts, gateways and agents. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +15,7 @@ const stopDeadlineMs = deadlineFor();
 
 export type RoleName = 'host' | 'gateway' | 'node';
 
-/** A test that was ended leaves nothing behind. */
+/** Killed at exit, so that an aborted test leaves no process behind. */
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
@@ -31,7 +31,7 @@ export class RoleProcess {
     readonly role: RoleName,
     readonly dataFolder: string,
     private readonly flags: readonly string[],
-    /** Node's own. */
+    /** Flags for Node itself. */
     private readonly nodeFlags: readonly string[] = [],
   ) {
     mkdirSync(dataFolder, { recursive: true });
@@ -42,12 +42,12 @@ export class RoleProcess {
     return this.#child!.pid!;
   }
 
-  /** What it has printed since it was last started. */
+  /** The output since the last start. */
   get output(): string {
     return this.#output;
   }
 
-  /** Also after its end: with the same name and folder. */
+  /** Also restarts it after an exit, with the same name and data directory. */
   start(): void {
     this.#output = '';
     const line = [...this.nodeFlags, troupeProgram, this.role, '--data', this.dataFolder, ...this.flags];
@@ -59,7 +59,7 @@ export class RoleProcess {
     void this.#ended.then(() => running.delete(child));
   }
 
-  /** Resolves once it has printed this. Rejects, with what it printed, where it ends first. */
+  /** Resolves once the output matches. Rejects with the output if the process exits first. */
   async prints(pattern: RegExp): Promise<RegExpExecArray> {
     const child = this.#child!;
     for (const end = Date.now() + readyDeadlineMs; ; await pause(20)) {
@@ -70,7 +70,7 @@ export class RoleProcess {
     }
   }
 
-  /** The last of its log file. */
+  /** Returns the end of the log file. */
   log(): string {
     try {
       return readFileSync(path.join(this.dataFolder, `${this.role}.log`), 'utf8').slice(-4_000);
@@ -83,12 +83,12 @@ export class RoleProcess {
     this.#child!.kill(signal);
   }
 
-  /** Its exit code, null after a signal. */
+  /** Resolves with the exit code, or null after a signal. */
   ended(): Promise<number | null> {
     return this.#ended;
   }
 
-  /** Repeatable. */
+  /** Idempotent. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
     const child = this.#child!;
     child.kill(signal);
@@ -101,17 +101,17 @@ export class RoleProcess {
 
 export interface ClusterOptions extends TroupeOptions {
   readonly hosts?: number;
-  /** More of the hosts' command line. */
+  /** Additional flags for the hosts. */
   readonly hostFlags?: readonly string[];
-  /** More of the gateway's command line. */
+  /** Additional flags for the gateway. */
   readonly gatewayFlags?: readonly string[];
-  /** More of the agent's. */
+  /** Additional flags for the agent. */
   readonly nodeFlags?: readonly string[];
-  /** Of whoever reaches the store: hosts and gateways. */
+  /** Additional flags for the processes that use the store: hosts and gateways. */
   readonly storeFlags?: readonly string[];
 }
 
-/** Undefined where the servers of a cluster are there. */
+/** Returns the reason to skip a test if nats-server or redis-server is missing. */
 export function whyNoCluster(): string | undefined {
   for (const program of ['nats-server', 'redis-server'] as const) {
     const found = findServer(program);
@@ -133,7 +133,7 @@ export class ClusterProcesses {
     private readonly storeFlags: readonly string[],
   ) {}
 
-  /** Everything begins at once, in no order. Resolves when each has said that it is ready. */
+  /** Starts all processes at once. Resolves when each is ready. */
   static async start(options: ClusterOptions = {}): Promise<ClusterProcesses> {
     const [nats, redis] = await Promise.all([NatsServer.start(), RedisServer.start()]);
     const cluster = new ClusterProcesses(nats, redis, options.flags ?? [], options.storeFlags ?? []);
@@ -156,7 +156,7 @@ export class ClusterProcesses {
     await this.ready();
   }
 
-  /** One more process; `ready` or `prints` tells when it is there. */
+  /** Starts another process. Wait for it with `ready` or `prints`. */
   role(role: RoleName, name: string, flags: readonly string[] = []): RoleProcess {
     const store = role === 'node' ? [] : ['--store', this.redis.url, ...this.storeFlags];
     const own = ['--bus', this.nats.url, ...store, '--name', name, ...this.flags, ...flags];
@@ -168,7 +168,7 @@ export class ClusterProcesses {
     await this.gateway.prints(/kubeconfig +\S+/);
   }
 
-  /** The hosts go on. */
+  /** The hosts keep running. */
   async restartGateway(): Promise<void> {
     await this.gateway.stop();
     this.gateway.start();
@@ -187,7 +187,7 @@ export class ClusterProcesses {
     return new KubectlSession(this.kubeconfig);
   }
 
-  /** Nothing is left of it afterwards: processes, containers and folders. Repeatable. */
+  /** Removes all processes, containers and directories. Idempotent. */
   async stop(): Promise<void> {
     const gateways = this.gateway ? [this.gateway] : [];
     await Promise.all([...this.nodes, ...gateways].map((one) => one.stop()));

@@ -1,4 +1,4 @@
-/** Where the real servers are, as `npm test` found them (or fetched them: tools/test-runner/test-servers.ts). */
+/** Locates the servers that `npm test` found or fetched. */
 import { spawnSync } from 'node:child_process';
 
 export type ServerProgram = 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';
@@ -7,7 +7,10 @@ export type FoundBinary =
   | { readonly binary: string }
   | { readonly binary: undefined /** For a skipped test. */; readonly why: string };
 
-/** The binary to start, or why there is none. Run outside of `npm test`, the PATH and Debian's places decide. On CI an absent one never gets here. */
+/**
+ * Returns the binary, or the reason why there is none. Outside of `npm test` it searches the PATH and Debian's
+ * directories. On CI a missing server is an error.
+ */
 export function findServer(program: ServerProgram): FoundBinary {
   const variable = `TROUPE_TEST_${program.toUpperCase().replace('-', '_')}`;
   const { [variable]: given, [`${variable}_ABSENT`]: why } = process.env;

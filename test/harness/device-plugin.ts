@@ -1,4 +1,4 @@
-/** A device plug-in as vendors write them: it serves a socket beside the kubelet's, and asks that one to be registered. */
+/** A device plugin like a vendor's: it serves a socket next to the kubelet's and registers there. */
 import { join } from 'node:path';
 import {
   allocate,
@@ -20,7 +20,7 @@ export class TestDevicePlugin {
   readonly #server = new GrpcServer();
   #tell: (healthy: readonly string[]) => void = () => {};
 
-  /** `device`: a file of the machine that containers get for each of the ids. */
+  /** `device` is the host file that containers get for each ID. */
   constructor(
     private readonly folder: string,
     private readonly resource: string,

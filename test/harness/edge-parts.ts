@@ -1,4 +1,4 @@
-/** Ingresses and Services as the edge hears of them, written briefly. */
+/** Builds Ingresses and Services in the form in which the ingress proxy receives them. */
 import { parse } from 'yaml';
 import { makeCertificate } from '../../gateway/access/certificate.js';
 import { tableOf } from '../../networking/proxy/edge-plan.js';
@@ -11,7 +11,7 @@ import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/serv
 
 const HOUR_MS = 3_600_000;
 
-/** YAML of an Ingress' spec → what nodes hear of it. */
+/** Converts the YAML of an Ingress spec to the item that nodes receive. */
 export function anIngress(spec: string, metadata: object = {}): IngressItem {
   const object = { metadata: { creationTimestamp: '2026-01-01T00:00:00Z', ...metadata }, spec: parse(spec) };
   return ingressFeed.project(object as never)!;
@@ -24,7 +24,7 @@ export const aService = (item: Partial<ServiceItem> = {}): ServiceItem => ({
   ...item,
 });
 
-/** At 10.1.0.1, 10.1.0.2 … and port 3000. */
+/** The endpoints are 10.1.0.1, 10.1.0.2 and so on, at port 3000. */
 export const theEnds = (service: string, count: number): EndpointSliceItem => ({
   service,
   family: 'IPv4',
@@ -49,7 +49,7 @@ export interface EdgeWorld {
   readonly ingresses: Readonly<Record<string, IngressItem>>;
   readonly services?: Readonly<Record<string, ServiceItem>>;
   readonly ends?: readonly EndpointSliceItem[];
-  /** `data` of Secrets. */
+  /** The `data` of each Secret. */
   readonly secrets?: Readonly<Record<string, Record<string, string>>>;
 }
 
@@ -71,7 +71,7 @@ export const edgeTable = (world: EdgeWorld): EdgeTable =>
     { node: 'a' },
   );
 
-/** Where a request ends: the source of a pool (`shop/web:80`), a status, or where it is sent. */
+/** Returns where a request is routed: a backend (`shop/web:80`), a status, or a redirect. */
 export function outcomeOf(table: EdgeTable, request: Partial<EdgeRequest>): string {
   const route = routeOf(table, { port: 80, host: '', path: '/', ...request });
   return route ? outcomeText(table, route.action) : 'refused';

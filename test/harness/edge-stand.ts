@@ -1,4 +1,4 @@
-/** An HAProxy of a test's own on free ports of 127.0.0.1, with Node servers as its ends, and a client that asks it for any host. */
+/** Runs HAProxy on free loopback ports, with Node servers as endpoints and a client that can request any host. */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -24,7 +24,7 @@ export interface Asked {
   readonly body?: string;
   readonly isTls?: boolean;
   readonly agent?: http.Agent;
-  /** More options of the connection, such as a client certificate or a source address. */
+  /** Additional connection options, such as a client certificate or a source address. */
   readonly connection?: https.RequestOptions;
 }
 
@@ -34,11 +34,11 @@ export interface Answer {
   readonly body: string;
   /** The common name of the certificate. */
   readonly certificate?: string;
-  /** The SHA-256 of the certificate, as `X509Certificate` writes it. */
+  /** The certificate's SHA-256 fingerprint, in the format of `X509Certificate`. */
   readonly fingerprint?: string;
 }
 
-/** An end that tells what it was asked. */
+/** An endpoint that echoes the request. */
 export interface End {
   readonly address: string;
   readonly port: number;
@@ -65,11 +65,11 @@ export function certificateFor(name: string): EdgeCertificate {
 export interface EdgePorts {
   readonly http: number;
   readonly https: number;
-  /** 127.0.0.1 unless it is said. */
+  /** Defaults to 127.0.0.1. */
   readonly address?: string;
 }
 
-/** Rejects where nobody answers. */
+/** Rejects if there is no response. */
 export function askEdge(
   ports: EdgePorts,
   { host, path: url = '/', method = 'GET', headers = {}, body: sent, isTls, agent, connection }: Asked,
@@ -110,11 +110,11 @@ export class EdgeStand {
     readonly driver: EdgeDriver,
     readonly ports: { readonly http: number; readonly https: number },
   ) {
-    process.once('exit', this.#endAtExit); // A test that was ended leaves nothing behind.
+    process.once('exit', this.#endAtExit); // An aborted test must leave no process behind.
   }
 
   static async open(program: string): Promise<EdgeStand> {
-    // As long as a user's may be.
+    // The path is as long as a user's can be.
     const folder = path.join(mkdtempSync(path.join(tmpdir(), 'troupe-edge-')), 'a'.repeat(90), 'edge');
     const ports = { http: await freePort(), https: await freePort() };
     return new EdgeStand(folder, EdgeStand.driverIn(folder, program), ports);
@@ -174,13 +174,13 @@ export class EdgeStand {
   }
 }
 
-/** HAProxy goes on without whoever started it. */
+/** HAProxy outlives the process that started it. */
 function endBelow(folder: string): void {
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
     try {
       if (readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').includes(folder)) process.kill(Number(pid));
     } catch {
-      // It has ended.
+      // It has already exited.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What is wrong with an edge table, in words: no plan may have a flaw, whatever users wrote. */
+/** Lists the defects of an ingress routing table. No user input may produce one. */
 import type {
   EdgeAction,
   EdgeHost,
@@ -20,7 +20,7 @@ export function flawsOf(table: EdgeTable): string[] {
   ];
 }
 
-/** PEM has line breaks; all other texts of a table are Lines at most. */
+/** Only PEM may contain line breaks. */
 function textFlaws({ listeners, pools }: EdgeTable): string[] {
   const plain = Object.entries(pools).map(([id, { trust, ...pool }]) => ({ ...pool, id, name: trust?.name ?? '' }));
   return textsOf([listeners, plain])

@@ -1,4 +1,4 @@
-/** An API whose cluster enforces limits and policies, as new clusters do. */
+/** An API that enforces limits and policies, as new clusters do. */
 import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
 import { ApiStage } from './api-stage.js';
 

@@ -1,4 +1,4 @@
-/** The tests' Docker Engine at another address of this machine: a port of 127.0.0.1, or a socket that other users may use. */
+/** Exposes the tests' Docker Engine at another local address: a loopback port, or a socket for other users. */
 import { once } from 'node:events';
 import { chmodSync, chownSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -8,7 +8,7 @@ interface Test {
   teardown(end: () => void): void;
 }
 
-/** Answers with the port. */
+/** Returns the port. */
 export async function engineOverTcp(t: Test): Promise<number> {
   const server = lead(t);
   server.listen(0, '127.0.0.1');
@@ -16,7 +16,7 @@ export async function engineOverTcp(t: Test): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** As Docker's own socket is: for root and one group. */
+/** Like Docker's own socket, it is accessible to root and one group. */
 export async function engineForGroup(t: Test, file: string, gid: number): Promise<void> {
   const server = lead(t);
   server.listen(file);
@@ -29,7 +29,7 @@ function lead(t: Test): Server {
   const engine = chosenDocker();
   if (!('socketPath' in engine)) throw new Error('the tests need an engine with a socket');
   const open = new Set<Socket>();
-  // Each side's end is passed on as such: it is how a container's input ends.
+  // Half-closes are forwarded, because they signal the end of a container's input.
   const server = createServer({ allowHalfOpen: true }, (client) => {
     const upstream = connect({ path: engine.socketPath, allowHalfOpen: true });
     for (const socket of [client, upstream]) {

@@ -1,6 +1,6 @@
 /**
- * Every route of the API, and those among them that Kubernetes' default roles give to everybody. Nobody keeps the list by hand: it comes from the tables by which the gateway
- * routes, from what a server says that it serves, and from every path that the gateway's sources spell out.
+ * Lists every route of the API, and those that Kubernetes' default roles allow to everyone. The list is derived from
+ * the gateway's routing tables, from discovery, and from every path literal in the gateway's sources.
  */
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,11 +10,11 @@ import { ownRoot } from './checkout.js';
 
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 
-/** What may be read without saying who one is: the role `system:public-info-viewer`. */
+/** Readable by anonymous clients through the role `system:public-info-viewer`. */
 const PUBLIC = ['/healthz', '/livez', '/readyz', '/version', '/version/'];
-/** What whoever is authenticated may read beside it, with all below that is no resource: `system:discovery`. */
+/** Readable by authenticated users through `system:discovery`, including non-resource paths below these. */
 const DISCOVERY = ['/api', '/apis', '/openapi'];
-/** What he may create: `system:basic-user`. */
+/** What authenticated users may create through `system:basic-user`. */
 const REVIEWS = [
   '/apis/authentication.k8s.io/v1/selfsubjectreviews',
   '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
@@ -24,7 +24,7 @@ const REVIEWS = [
 export interface Route {
   readonly method: string;
   readonly path: string;
-  /** Asks for another protocol, as exec and watches over WebSockets do. */
+  /** Requests a protocol upgrade, as exec and WebSocket watches do. */
   readonly isUpgrade?: true;
   readonly isFor: 'anybody' | 'the authenticated' | 'those with rights';
 }
@@ -37,10 +37,10 @@ interface Resource {
   readonly namespaced: boolean;
 }
 
-/** The body that an administrator gets. */
+/** Returns the response body for an administrator. */
 type Read = (path: string) => Promise<any>;
 
-/** Texts in the sources below these folders that look like paths. A route that was added beside the tables is among them. */
+/** Finds path literals in the sources below these directories, to catch routes that bypass the routing tables. */
 export function spelledPaths(...folders: readonly string[]): string[] {
   const files = folders.flatMap((folder) => globSync(path.join(ownRoot, folder, '**', '*.ts')));
   const found = files.flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/['`](\/[\w./-]*)['`]/g)]);
@@ -56,7 +56,7 @@ function builtIn(): Resource[] {
   });
 }
 
-/** Custom resources and those of other API servers are among them. */
+/** Includes custom resources and aggregated APIs. */
 async function discovered(read: Read, paths: readonly string[]): Promise<Resource[]> {
   const roots = paths.filter((one) => /^\/(api|apis\/[^/]+)\/[^/]+$/.test(one));
   const lists = await Promise.all(roots.map(read));
@@ -105,12 +105,15 @@ export async function everyRoute(read: Read): Promise<Route[]> {
   return [...new Map(all.map((route) => [titleOf(route), route])).values()];
 }
 
-/** `text`: the body. */
+/** `text` is the response body. */
 export type Try = (route: Route) => Promise<{ readonly status: number; readonly text: string }>;
 
 const atOnce = 8;
 
-/** The routes that answer otherwise than they must, to a user without bindings or, without a name, to nobody. Other refusals than those of access control don't count. */
+/**
+ * Returns the routes that respond incorrectly to a user without bindings, or to an anonymous client if `user` is
+ * undefined. Errors unrelated to access control are ignored.
+ */
 export async function wronglyAnswered(routes: readonly Route[], user: string | undefined, ask: Try): Promise<string[]> {
   const refusals = new Map([[403, new RegExp(`User \\W+${user ?? 'system:anonymous'}\\W+ cannot `)]]);
   if (user === undefined) refusals.set(401, /Unauthorized/);

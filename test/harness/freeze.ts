@@ -3,7 +3,7 @@ import { deadlineFor } from './deadlines.js';
 
 const STOP_MS_MAX = deadlineFor();
 
-/** SIGSTOP. Comes back when none of its threads runs any more: until then a server may still answer. */
+/** Sends SIGSTOP and returns once all threads have stopped. Until then a server can still respond. */
 export function freeze(pid: number): void {
   process.kill(pid, 'SIGSTOP');
   const threads = `/proc/${pid}/task`;
@@ -14,9 +14,9 @@ export function freeze(pid: number): void {
 
 function runs(thread: string): boolean {
   try {
-    // The child of a frozen process may have ended, and is not buried.
+    // The child of a frozen process may have exited and be a zombie.
     return !/\) [TZ] [^)]*$/.test(readFileSync(`${thread}/stat`, 'utf8'));
   } catch {
-    return false; // It has just ended.
+    return false; // The thread has just exited.
   }
 }

@@ -36,7 +36,7 @@ export interface World {
   readonly grants?: Readonly<Record<string, GrantItem>>;
   readonly sets?: Readonly<Record<string, ListenerSetItem>>;
   readonly policies?: Readonly<Record<string, PolicyItem>>;
-  /** Of the nodes. */
+  /** The nodes' addresses. */
   readonly addresses?: readonly string[];
 }
 
@@ -76,7 +76,7 @@ export function outcomesOf(world: World) {
   return { table, outcome: (host: string, path = '/', more = {}) => outcomeOf(table, { host, path, ...more }) };
 }
 
-/** `Accepted=True` … of the only parent. */
+/** Returns the conditions of the route's only parent, such as `Accepted=True`. */
 export function conditionsOf(world: World, route = 'HTTPRoute/shop/r'): string[] {
   const [parent] = planOf(world).parents.get(route) ?? [];
   return (parent?.conditions ?? []).map(({ type, status, reason }) => `${type}=${status} ${reason}`);

@@ -1,6 +1,6 @@
 /**
- * A machine whose node gets one range of addresses after the other, each at a start of its agent: prints a line of JSON with what the machine has then. Started in a network
- * namespace of its own by node-ranges.test.ts.
+ * Restarts an agent's network with one pod range after another, and prints the machine's state as a line of JSON after
+ * each. node-ranges.test.ts runs this in its own network namespace.
  */
 import { writeFile } from 'node:fs/promises';
 import { MemoryBus } from '../../bus/memory-bus.js';
@@ -19,16 +19,16 @@ import { until } from './kubectl-session.js';
 import { ManualClock } from './manual-clock.js';
 
 export interface GivenRange extends PodRangeItem {
-  /** Somebody has switched IPv6 off before this start. */
+  /** IPv6 is disabled before this start. */
   readonly isIpv6Off?: boolean;
-  /** When it is told, the machine has a network with addresses of Services: until the first try has failed. */
+  /** A local network overlaps the Service range until the first attempt has failed. */
   readonly isInTheWay?: boolean;
 }
 
 export interface MachineFacts {
-  /** Those that it has had from its network of pods. */
+  /** The machine's addresses from its pod ranges. */
   readonly addresses: readonly string[];
-  /** The ranges that its firewall lets pass. */
+  /** The ranges that the firewall forwards. */
   readonly passing: readonly string[];
   readonly said: readonly string[];
 }
@@ -84,7 +84,7 @@ async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promis
     await clock.advance(RETRY_MS);
   }
   const ranges = [item.range, isIpv6Off ? undefined : item.range6].flatMap((text) => text ?? []);
-  // By these other machines ask for the way: they are the last that it gets.
+  // Other nodes probe the path at these addresses, which are assigned last.
   const ends = ranges.map((text) => linkEnd(parseIpRange(text)!));
   await until(facts, ({ addresses }) => ends.every((end) => addresses.includes(end)));
   await network.stop();

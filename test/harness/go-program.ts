@@ -1,10 +1,12 @@
-/** Programs of others, made from Go modules. */
+/** Builds third-party programs from Go modules. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { root } from './source-rules.js';
 
-/** Undefined where there is no Go. `folder`: its module; its sums aren't kept, as nothing but this needs them. The first time takes minutes. */
+/**
+ * Returns undefined without Go. `folder` is the module, whose go.sum is not committed. The first build takes minutes.
+ */
 export function goProgram(name: string, folder: string, source = '.'): string | undefined {
   try {
     execFileSync('go', ['version']);

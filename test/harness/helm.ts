@@ -1,4 +1,4 @@
-/** The Helms on the PATH: `helm`, and beside it `helm3` and `helm4` for tests of both. */
+/** Finds Helm on the PATH as `helm`, `helm3` and `helm4`, to test both major versions. */
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { KubectlSession } from './kubectl-session.js';
@@ -12,7 +12,7 @@ export interface Helm {
   readonly binary: string;
 }
 
-/** At most one of each major version. */
+/** Returns at most one per major version. */
 export function findHelms(): Helm[] {
   const found = new Map<number, Helm>();
   for (const binary of ['helm', 'helm3', 'helm4']) {
@@ -23,7 +23,7 @@ export function findHelms(): Helm[] {
   return [...found.values()];
 }
 
-/** The standard output. Rejects with what Helm said. */
+/** Returns the standard output. Rejects with Helm's error output. */
 export async function runHelm({ binary }: Helm, k: KubectlSession, args: readonly string[]): Promise<string> {
   const { KUBECONFIG, KUBECACHEDIR } = k.environment;
   const env = { ...process.env, KUBECONFIG, HELM_CACHE_HOME: KUBECACHEDIR };

@@ -1,4 +1,7 @@
-/** A registry of images, as a program: `image-registry.js PORT [USER:PASSWORD]`. An image has the machine's busybox, and as many MB besides as its name ends with: `shop-70`. */
+/**
+ * An image registry: `image-registry.js PORT [USER:PASSWORD]`. Each image contains the machine's busybox and as many MB
+ * of padding as its name ends with, such as `shop-70`.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -11,7 +14,7 @@ const TYPES = {
 } as const;
 
 const contents = new Map<string, { readonly type: string; readonly content: Buffer }>();
-/** Digests of manifests, by the names of images. */
+/** Manifest digests by image name. */
 const images = new Map<string, string>();
 
 function keep(type: string, content: Buffer) {

@@ -1,10 +1,10 @@
-/** The image that tests run, and whether there is a Docker Engine to run it. */
+/** Provides the test image, and finds a Docker Engine to run it. */
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
 
 export const TEST_IMAGE = 'troupe/test-busybox:1';
 
-/** Undefined, with the reason for a skip, where no Docker Engine answers. */
+/** If no Docker Engine responds, returns the reason to skip a test. */
 export async function findDocker(): Promise<{ docker: Docker } | { docker: undefined; why: string }> {
   const docker = new Docker();
   try {
@@ -15,7 +15,7 @@ export async function findDocker(): Promise<{ docker: Docker } | { docker: undef
   }
 }
 
-/** Makes the image from the machine's busybox. Repeatable. */
+/** Builds the image from the machine's busybox. Idempotent. */
 export async function ensureTestImage(docker: Docker): Promise<string> {
   await buildBusyboxImage(docker, TEST_IMAGE);
   return TEST_IMAGE;

@@ -1,2 +1,2 @@
-/** Imported before test files: they then run in the cluster setting. */
+/** Import this before test files to run them against separate processes over NATS and Redis. */
 process.env['TROUPE_TEST_SETTING'] = 'cluster';

@@ -1,4 +1,7 @@
-/** The scenarios of Kubernetes' archived ingress-controller-conformance: default backend, host rules, class, load balancing, path rules. They are asked of the edge table, and of HAProxy. */
+/**
+ * The scenarios of Kubernetes' archived ingress-controller-conformance suite: default backend, host rules, class, load
+ * balancing and path rules. They run against the routing table and against HAProxy.
+ */
 import type { EdgeTable } from '../../networking/proxy/edge-table.js';
 import type { EdgeRequest } from '../../networking/proxy/find-route.js';
 import { anIngress, aService, edgeTable, type EdgeWorld, theEnds, tlsData } from './edge-parts.js';
@@ -58,7 +61,7 @@ const NOWHERE = '404 no-route';
 export interface Scenario {
   readonly table: EdgeTable;
   readonly request: Partial<EdgeRequest>;
-  /** As `outcomeOf` has it. */
+  /** In the format of `outcomeOf`. */
   readonly outcome: string;
 }
 
@@ -76,7 +79,7 @@ export const scenarios: readonly Scenario[] = [
   { table: byHost, request: { port: 443, host: 'foo.bar.com' }, outcome: 't/foo-bar:8080' },
   ...(
     [
-      ['foo.bar.com', '308 https'], // The suite's client follows it.
+      ['foo.bar.com', '308 https'], // The suite's client follows the redirect.
       ['subdomain.bar.com', NOWHERE],
       ['bar.foo.com', 't/wildcard:8080'],
       ['baz.bar.foo.com', NOWHERE],

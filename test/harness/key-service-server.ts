@@ -1,4 +1,7 @@
-/** A KMS v2 plug-in of a test, on a Unix socket. It turns all bits round. Its messages are written by hand, so that ours are compared with something. */
+/**
+ * A KMS v2 plugin on a Unix socket that "encrypts" by inverting all bits. Its messages are encoded independently of
+ * Troupe's encoder, so that they check it.
+ */
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer as createSocketServer, type Server } from 'node:net';
@@ -8,7 +11,7 @@ import { buffer } from 'node:stream/consumers';
 
 const turned = (bytes: Uint8Array): Buffer => Buffer.from(bytes.map((byte) => byte ^ 0xff));
 
-/** All texts are shorter than 128 bytes. */
+/** All values are shorter than 128 bytes. */
 const field = (number: number, value: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from([number * 8 + 2, value.length]), value]);
 
@@ -43,7 +46,7 @@ function answer(stream: ServerHttp2Stream, target: string, body: Buffer): void {
 
 type Ending = { teardown(end: () => void): void };
 
-/** Answers the socket's path. Ends with the test. */
+/** Returns the socket's path. The server stops with the test. */
 export function keyServiceServer(t: Ending): Promise<string> {
   const server = createServer();
   server.on('stream', (stream, headers) => {
@@ -52,7 +55,7 @@ export function keyServiceServer(t: Ending): Promise<string> {
   return listening(t, server);
 }
 
-/** That of a server that lets everybody in and says nothing. */
+/** Returns the socket of a server that accepts connections and never responds. */
 export const silentSocket = (t: Ending): Promise<string> =>
   listening(
     t,

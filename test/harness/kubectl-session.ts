@@ -1,4 +1,4 @@
-/** A user at a terminal with the real kubectl and one cluster. */
+/** Runs the real kubectl against one cluster. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -18,7 +18,7 @@ export interface CallOptions {
   readonly timeoutMs?: number;
 }
 
-/** A command line: one string is split at spaces; an array is taken as it is. */
+/** A string is split at spaces; an array is used as it is. */
 export type CommandLine = string | readonly string[];
 
 /** Longer than the `--timeout=60s` of most waits, so that kubectl reports its own timeout before it is killed. */
@@ -34,7 +34,7 @@ export class KubectlSession {
   constructor(
     readonly kubeconfig: string,
     readonly namespace?: string,
-    /** Stands before each command, where the cluster is in another network. */
+    /** The command prefix for a cluster in another network namespace. */
     readonly entering: readonly string[] = [],
   ) {}
 
@@ -42,7 +42,7 @@ export class KubectlSession {
     return new KubectlSession(this.kubeconfig, namespace, this.entering);
   }
 
-  /** Runs to the end, whatever comes out. A command that doesn't end is killed: code null. */
+  /** Runs a command and returns its result, even if it fails. After the deadline it is killed, and the code is null. */
   async run(line: CommandLine, options: CallOptions = {}): Promise<Said> {
     const running = this.start(line, { input: '', ...options });
     const late = setTimeout(() => running.child.kill('SIGKILL'), deadlineFor(options.timeoutMs ?? defaultTimeoutMs));
@@ -51,21 +51,21 @@ export class KubectlSession {
     return said;
   }
 
-  /** The standard output. Rejects, with what kubectl said, where it fails. */
+  /** Returns the standard output. Rejects with kubectl's output if the command fails. */
   async ok(line: CommandLine, options: CallOptions = {}): Promise<string> {
     const said = await this.run(line, options);
     if (said.code === 0) return said.stdout;
     throw new Error(`kubectl ${words(line).join(' ')}: exit code ${said.code}\n${said.stdout}${said.stderr}`);
   }
 
-  /** What kubectl complains of. Rejects where the command succeeds. */
+  /** Returns the error output. Rejects if the command succeeds. */
   async fails(line: CommandLine, options: CallOptions = {}): Promise<string> {
     const said = await this.run(line, options);
     if (said.code !== 0) return said.stderr;
     throw new Error(`kubectl ${words(line).join(' ')} succeeded: ${said.stdout}`);
   }
 
-  /** The object or list as it is stored. */
+  /** Returns the object or list, parsed from JSON. */
   // biome-ignore lint/suspicious/noExplicitAny: objects of any kind, which a test looks into
   async get(line: CommandLine): Promise<any> {
     return JSON.parse(await this.ok(['get', ...words(line), '-o', 'json']));
@@ -75,7 +75,7 @@ export class KubectlSession {
     return this.ok('apply -f -', { input: objects.map((object) => JSON.stringify(object)).join('\n') });
   }
 
-  /** Begins a command that goes on (a watch, a followed log, a forwarded port). End it with `stop`. */
+  /** Starts a long-running command, such as a watch or a port forward. End it with `stop`. */
   start(line: CommandLine, { env, cwd, input }: CallOptions = {}): RunningCommand {
     const place = this.namespace ? ['-n', this.namespace] : [];
     const all = { ...process.env, ...goRuntime, ...this.environment, ...env };
@@ -83,7 +83,7 @@ export class KubectlSession {
     return new RunningCommand(spawn(program!, args, { env: all, cwd }), input);
   }
 
-  /** What makes kubectl (below another program, too) talk to this cluster. */
+  /** The variables that point kubectl, or a program that calls it, at this cluster. */
   get environment(): Record<string, string> {
     const cache = path.join(path.dirname(this.kubeconfig), 'kubectl-cache');
     return { KUBECONFIG: this.kubeconfig, KUBECACHEDIR: cache };
@@ -102,7 +102,7 @@ export class RunningCommand {
   ) {
     child.stdout!.on('data', (chunk) => (this.#stdout += chunk));
     child.stderr!.on('data', (chunk) => (this.#stderr += chunk));
-    child.stdin!.on('error', () => undefined); // It may end without reading.
+    child.stdin!.on('error', () => undefined); // The command may exit without reading its input.
     if (input !== undefined) child.stdin!.end(input);
     this.ended = new Promise((resolve, reject) => {
       child.once('error', reject);
@@ -121,7 +121,9 @@ export class RunningCommand {
     return this.#stderr;
   }
 
-  /** Waits until either output has this. Rejects, with the output, after the deadline or when the command ended without it. */
+  /**
+   * Waits until stdout or stderr matches. Rejects with the output after the deadline, or if the command exits first.
+   */
   async prints(pattern: RegExp, deadlineMs = 30_000): Promise<RegExpExecArray> {
     for (const end = Date.now() + deadlineFor(deadlineMs); ; await pause(20)) {
       const last = this.#gone || Date.now() > end;

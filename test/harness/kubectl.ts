@@ -1,7 +1,7 @@
-/** Where the real kubectl is, as `npm test` found it. */
+/** Locates the kubectl that `npm test` found or fetched. */
 import { spawnSync } from 'node:child_process';
 
-/** The binary to run, or why there is none. Run outside of `npm test`, the PATH decides. */
+/** Returns the binary, or the reason why there is none. Outside of `npm test` it searches the PATH. */
 export function findKubectl(): { readonly binary: string } | { readonly binary: undefined; readonly why: string } {
   const { TROUPE_TEST_KUBECTL: binary, TROUPE_TEST_KUBECTL_ABSENT: why } = process.env;
   if (binary) return { binary };

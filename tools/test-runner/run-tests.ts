@@ -1,6 +1,6 @@
 /**
- * `npm test`: brings what the tests need (a kubectl, nats-server, redis-server, strace, haproxy, nginx, a Docker Engine), runs ava over the compiled tests, and ends with the counts.
- * `npm test -- test/unit/schemas` runs a part.
+ * Implements `npm test`: provides the programs that tests need and a Docker Engine, runs ava on the compiled tests, and
+ * prints the counts. `npm test -- test/unit/schemas` runs a subset.
  */
 import { spawn } from 'node:child_process';
 import { globSync } from 'node:fs';
@@ -20,7 +20,7 @@ import { ensureFaketime, ensureServer, type TestServer } from './test-servers.js
 const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildFolder, '..');
 const isCi = Boolean(process.env['CI']);
-/** Room for the ticks of all tests, which are counted when one failed: 1,300 of them take 170 kB. */
+/** Enough for the lines of all passed tests, which are counted if one test fails. 1,300 lines take 170 kB. */
 const reportTailMax = 8 * 1_024 * 1_024;
 
 try {
@@ -33,7 +33,7 @@ try {
 async function main(args: readonly string[]): Promise<number> {
   const files = avaArguments(args);
   const progress = new Progress();
-  // Everything that needs the internet comes before the network of the tests' own, which has none.
+  // Downloads come first, because the tests' network namespace has no internet access.
   const programs = await testPrograms(files, progress);
   const { engine, entering, end } = await testEngine(buildFolder, progress);
   try {
@@ -50,7 +50,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-/** The programs that tests start, and the environment that names them. */
+/** Finds or fetches the programs that tests start, and returns the environment variables that name them. */
 async function testPrograms(files: readonly string[], progress: Progress) {
   if (isCi) await installTestPackages(progress);
   await fetchGoModules(root, progress);
@@ -81,7 +81,10 @@ function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {
   return server.kind === 'found' ? { [name]: server.binary } : { [`${name}_ABSENT`]: server.why };
 }
 
-/** Names of sources or folders become those of the compiled tests; what begins with - is ava's. Without names it is all tests, as package.json says. */
+/**
+ * Maps source files and directories to compiled tests, and passes flags on to ava. Without names, ava runs the files
+ * that package.json lists.
+ */
 function avaArguments(args: readonly string[]): string[] {
   const files = args.filter((arg) => !arg.startsWith('-')).flatMap(compiled);
   const options = args.filter((arg) => arg.startsWith('-'));
@@ -105,7 +108,10 @@ function compiled(arg: string): string[] {
   return files.map((file) => path.relative(root, file));
 }
 
-/** `entering` stands before the command. A signal that ends the tests ends ava first, so that what they started is gone before their engine goes. */
+/**
+ * `entering` is a command prefix. A termination signal is forwarded to ava, so that the tests' processes exit before
+ * their engine does.
+ */
 function runAva(
   entering: readonly string[],
   args: readonly string[],
@@ -119,7 +125,7 @@ function runAva(
     stdio: ['inherit', 'pipe', 'inherit'],
     env: { ...env, ...color },
   });
-  process.on('SIGINT', () => {}); // The terminal sends it to ava, too.
+  process.on('SIGINT', () => {}); // The terminal also sends it to ava.
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
   let report = '';
   child.stdout.on('data', (bytes: Buffer) => {

@@ -1,4 +1,4 @@
-/** The counts of a test run, from what ava's reporter prints at its end. */
+/** Parses the counts of a test run from ava's report. */
 import { stripVTControlCharacters } from 'node:util';
 
 export interface TestCounts {
@@ -16,7 +16,10 @@ const failures = [
   'tests? remained pending',
 ];
 
-/** Ava prints `12 tests passed` (but not beside failures, so its ticks are counted), `1 test failed`, `3 tests skipped`; what never got as far as a test counts as failed. */
+/**
+ * ava prints `12 tests passed`, `1 test failed` and `3 tests skipped`. After a failure it omits the first, so check
+ * marks are counted instead. Errors outside of tests count as failures.
+ */
 export function countsOf(report: string): TestCounts {
   const plain = stripVTControlCharacters(report);
   const sum = (what: string) => {

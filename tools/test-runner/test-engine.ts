@@ -1,4 +1,7 @@
-/** A Docker Engine for one run of the tests, in a network namespace of its own: its bridge, firewall rules and forwarding never reach the machine's network. */
+/**
+ * Starts a Docker Engine for one test run in its own network namespace, so that its bridge, firewall rules and
+ * forwarding do not affect the machine.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
@@ -11,7 +14,7 @@ import { answers, type Engine, ensureEngine, whyNotInstalled } from '../../serve
 import type { Progress } from '../../server/process/progress.js';
 import { isAnybodyThere } from '../../server/process/question.js';
 
-/** Not below the build folder: the path of a unix socket has at most 107 characters. */
+/** Not in the build directory, because the path of a Unix socket is limited to 107 characters. */
 const parentFolder = '/var/tmp';
 const startTriesMax = 1_800;
 const startPauseMs = 100;
@@ -19,14 +22,17 @@ const stopDeadlineMs = 30_000;
 
 const engineFunctions = fileURLToPath(new URL('../../../tools/engine.sh', import.meta.url));
 
-/** The engine ends, and its folder goes, when this shell's standard input closes: that happens at every end of the tests' process, also by SIGKILL. A line restarts it. */
+/**
+ * When the shell's standard input closes, it stops the engine and deletes its directory. That happens however the test
+ * process exits, even on SIGKILL. A line of input restarts the engine.
+ */
 const script = `
 trap 'cd /; rm -rf "$1"' EXIT
 cd "$1"
 eval "$3"
 . "$2"
 start_engine "$1" > /dev/null || exit 1
-# As most machines do, it has an address at which others would reach it.
+# Like most machines, it has a non-loopback address.
 busybox ip link add outside type bridge
 busybox ip address add 192.168.77.2/24 dev outside
 busybox ip link set outside up
@@ -63,22 +69,25 @@ export interface TestEngineOptions {
 
 export interface TestEngine {
   readonly engine: Engine;
-  /** What stands before a command so that it runs in the engine's network. */
+  /** The prefix that runs a command in the engine's namespaces. */
   readonly entering: readonly string[];
-  /** Resolves when the engine and its folder are gone. Repeatable. */
+  /** Stops the engine and deletes its directory. Idempotent. */
   readonly end: () => Promise<void>;
 }
 
 export interface OwnEngine extends TestEngine {
-  /** This process has started all others of the engine. */
+  /** The ancestor of all the engine's processes. */
   readonly pid: number;
-  /** As `systemctl restart docker` does, which ends all containers. Rejects where it doesn't answer again. */
+  /** Like `systemctl restart docker`, this stops all containers. Rejects if the engine does not come back. */
   readonly restart: () => Promise<void>;
 }
 
-/** The engine that DOCKER_HOST names, if it answers; else one of the tests' own, which only root can start; else the machine's, if there is one. */
+/**
+ * Uses the engine at DOCKER_HOST if it responds. Otherwise root gets a private engine, and other users get the
+ * machine's.
+ */
 export async function testEngine(dataFolder: string, progress: Progress): Promise<TestEngine> {
-  // Whoever runs the tests wants what they need; the question is for those who sit there.
+  // Only an interactive user is asked before packages are installed.
   const options = { assumeYes: Boolean(process.env['CI']) || !isAnybodyThere(), dataFolder, progress };
   const docker = chosenDocker();
   const isNamed = Boolean(process.env['DOCKER_HOST']) && (await answers(docker));
@@ -89,7 +98,7 @@ export async function testEngine(dataFolder: string, progress: Progress): Promis
   return startTestEngine(parentFolder, { isolateMounts: true });
 }
 
-/** Needs root, dockerd, containerd and busybox. Its files are on the disk of `parent`. */
+/** Requires root, dockerd, containerd and busybox. The engine's files are in a new directory below `parent`. */
 export async function startTestEngine(
   parent = parentFolder,
   { isolateMounts }: TestEngineOptions = {},
@@ -98,7 +107,7 @@ export async function startTestEngine(
   const namespaces = isolateMounts ? ['--net', '--mount', '--propagation=slave'] : ['--net'];
   const args = [folder, engineFunctions, isolateMounts ? hideKubeletDirectory : ''];
   const shell = spawn('unshare', [...namespaces, 'sh', '-c', script, 'troupe-test-engine', ...args], {
-    detached: true, // The terminal's Ctrl-C is for the tests; the engine ends after them.
+    detached: true, // Ctrl-C must stop the tests first, and the engine after them.
     stdio: 'pipe',
   });
   let log = '';

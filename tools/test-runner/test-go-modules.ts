@@ -1,4 +1,4 @@
-/** The modules of the test program on client-go, which is compiled in the tests' own network, without the internet. */
+/** Downloads the Go modules of the client-go test program, which is later compiled without internet access. */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -7,7 +7,7 @@ import type { Progress } from '../../server/process/progress.js';
 
 const run = promisify(execFile);
 
-/** Nothing happens where there is no Go. What can't be fetched is said, and the program's test then fails on it. */
+/** Does nothing without Go. A failed download is reported, and the program's test then fails. */
 export async function fetchGoModules(root: string, progress: Progress): Promise<void> {
   if (!onPath('go')) return;
   const cwd = path.join(root, 'test', 'conformance', 'clients', 'go-program');

@@ -1,4 +1,7 @@
-/** Troupe as its users install it: as a package, for all users and in a project, and from a git URL. npm does it before the tests enter their own network, which has no registry. */
+/**
+ * Installs Troupe as users do: globally, in a project, and from a git URL. This runs before the tests, whose network
+ * namespace cannot reach a registry.
+ */
 import { execFile } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +13,10 @@ const run = promisify(execFile);
 
 const theirTest = 'test/integration/installation.test';
 
-/** The environment that names their folder, which goes with this process. Takes a minute, so nothing happens where their test isn't among the `files`. It fails on what npm can't install. */
+/**
+ * Returns the environment that names the installations' directory, which is deleted at exit. Does nothing unless
+ * `files` includes the installation test. An npm error is passed to that test, which then fails.
+ */
 export async function installForTests(
   files: readonly string[],
   root: string,
@@ -30,7 +36,7 @@ export async function installForTests(
 }
 
 async function installInto(folder: string, root: string): Promise<void> {
-  chmodSync(folder, 0o755); // For the ordinary user among them.
+  chmodSync(folder, 0o755); // Some tests run as an unprivileged user.
   const packed = await run('npm', ['pack', '--silent', '--pack-destination', folder], { cwd: root });
   const file = path.join(folder, packed.stdout.trim().split('\n').at(-1)!);
   await install(folder, 'global', ['--global', '--prefix', path.join(folder, 'global'), file]);
@@ -39,7 +45,7 @@ async function installInto(folder: string, root: string): Promise<void> {
   await install(folder, 'from-git', [`git+file://${await repositoryOf(root, folder)}`]);
 }
 
-/** Of all that is here, committed or not. */
+/** Creates a repository from the working tree, including uncommitted changes. */
 async function repositoryOf(root: string, folder: string): Promise<string> {
   const repository = path.join(folder, 'troupe.git');
   const git = (...args: string[]) => run('git', ['--git-dir', repository, '--work-tree', root, ...args], { cwd: root });

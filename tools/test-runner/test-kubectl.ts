@@ -1,4 +1,4 @@
-/** A kubectl for the tests: the one on the PATH where it is new enough, else Debian trixie's. */
+/** Provides kubectl for the tests: the one on the PATH if it is recent enough, otherwise Debian trixie's. */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -13,7 +13,7 @@ const run = promisify(execFile);
 const oldestMinor = 32;
 const suite = 'trixie';
 
-/** Repeatable: what was fetched into the folder once is found there again. */
+/** Reuses an earlier download in `folder`. */
 export async function ensureKubectl(folder: string, progress: Progress): Promise<Kubectl> {
   const onPath = await versionOf('kubectl');
   if (isNewEnough(onPath)) return { kind: 'found', binary: 'kubectl', version: onPath! };
@@ -35,7 +35,7 @@ export async function ensureKubectl(folder: string, progress: Progress): Promise
     : { kind: 'absent', why: `${reason}, and Debian's doesn't run here` };
 }
 
-/** `v1.32.4`; undefined where the program doesn't run. */
+/** Returns a version such as `v1.32.4`, or undefined if the binary does not run. */
 async function versionOf(binary: string): Promise<string | undefined> {
   try {
     const { stdout } = await run(binary, ['version', '--client', '-o', 'json']);

@@ -1,4 +1,7 @@
-/** On CI, all Debian packages that tests need are installed at once, which takes less time than unpacking each into the build folder. */
+/**
+ * On CI, installs all Debian packages for the tests at once, which is faster than unpacking each into the build
+ * directory.
+ */
 import { spawnSync } from 'node:child_process';
 import { installDebianPackages } from '../../server/process/debian-install.js';
 import { enginePackages, onPath } from '../../server/node/docker-engine.js';
@@ -15,7 +18,7 @@ const packages = [
   'strace',
 ];
 
-/** Only as root on Debian; elsewhere nothing happens. Rejects when apt-get fails. */
+/** Does nothing unless run as root on Debian. Rejects if apt-get fails. */
 export async function installTestPackages(progress: Progress): Promise<void> {
   if (process.getuid?.() !== 0 || !onPath('apt-get')) return;
   const missing = packages.filter((name) => !isInstalled(name));

@@ -1,4 +1,4 @@
-/** The servers that tests start (nats-server, redis-server, haproxy, nginx): the machine's own, else Debian's, unpacked into a folder. */
+/** Provides the servers that tests start: the installed ones, or else Debian's packages unpacked into a directory. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,14 +9,14 @@ export type TestServer =
   | { readonly kind: 'found'; readonly binary: string }
   | { readonly kind: 'absent'; readonly why: string };
 
-/** Most programs have their package's name. Repeatable: what was fetched into the folder once is found there again. */
+/** Reuses an earlier download in `folder`. */
 export async function ensureServer(
   program: string,
   folder: string,
   progress: Progress,
   packageName = program,
 ): Promise<TestServer> {
-  // Debian puts nats-server where a user's PATH doesn't look.
+  // Debian installs nats-server outside of an ordinary user's PATH.
   const installed = [program, `/usr/sbin/${program}`].find(runs);
   if (installed) return { kind: 'found', binary: installed };
   const fetched = path.join(folder, program);
@@ -56,7 +56,7 @@ export async function ensureFaketime(folder: string, progress: Progress): Promis
 const runs = (binary: string): boolean =>
   ['--version', '-v'].some((flag) => spawnSync(binary, [flag], { stdio: 'ignore' }).status === 0);
 
-/** Leaves a script of the program's name in the folder, which finds the libraries that came along; it becomes the program, so its pid is the server's. */
+/** Writes a wrapper script that sets the library path. The script uses `exec`, so its process ID is the server's. */
 async function fetch(program: string, packageName: string, suite: string, folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
   await unpackPackage(folder, { name: packageName, suite, withDependencies: true });
