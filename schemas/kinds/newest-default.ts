@@ -1,4 +1,4 @@
-/** Which of several classes counts where an object names none. Pure. */
+/** Selects the default class for objects that specify none. Pure. */
 import type { KubeObject } from '../meta/object.js';
 
 function byAge({ metadata: a }: Pick<KubeObject, 'metadata'>, { metadata: b }: Pick<KubeObject, 'metadata'>): number {
@@ -6,7 +6,7 @@ function byAge({ metadata: a }: Pick<KubeObject, 'metadata'>, { metadata: b }: P
   return a.name < b.name ? -1 : 1;
 }
 
-/** The newest of those that an annotation marks by "true". */
+/** Returns the newest class on which one of the annotations in `marks` is "true". */
 export const newestDefault = <T extends Pick<KubeObject, 'metadata'>>(
   classes: readonly T[],
   marks: readonly string[],

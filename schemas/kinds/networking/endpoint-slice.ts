@@ -112,7 +112,7 @@ function validate({ metadata, addressType, ports, endpoints }: EndpointSlice): F
   return errors;
 }
 
-/** Only for the beta version, which said there what has fields of its own now. */
+/** `deprecatedTopology` belongs to the beta version; v1 has dedicated fields instead. */
 function dropTopology({ endpoints }: EndpointSlice): void {
   for (const endpoint of endpoints ?? []) if (endpoint.deprecatedTopology) delete endpoint.deprecatedTopology;
 }
@@ -149,7 +149,7 @@ export const endpointSlice = defineKind<EndpointSlice>({
   prepareForCreate: dropTopology,
   prepareForUpdate(next: EndpointSlice, previous: EndpointSlice) {
     dropTopology(next);
-    // Its labels say which Service it is of.
+    // A label change increases the generation, because labels assign the slice to its Service.
     const isRelabelled = !deepEqual(next.metadata.labels ?? {}, previous.metadata.labels ?? {});
     if (isRelabelled) next.metadata.generation = (previous.metadata.generation ?? 0) + 1;
   },

@@ -1,4 +1,4 @@
-/** v1 Endpoints: what EndpointSlices have replaced. */
+/** v1 Endpoints: the predecessor of EndpointSlices. */
 import type { IEndpoints } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { notSupported, pushInvalid, required } from '../../meta/field-errors.js';
@@ -10,7 +10,7 @@ import { endpointIp, ipWarnings, looseIp } from './ip-rules.js';
 
 type Endpoints = Omit<IEndpoints, 'metadata'> & KubeObject;
 type Subset = NonNullable<IEndpoints['subsets']>[number];
-/** No field is sure to be there. */
+/** Any field may be missing. */
 type Address = Partial<NonNullable<Subset['addresses']>[number]>;
 type Port = NonNullable<Subset['ports']>[number];
 

@@ -26,7 +26,7 @@ const CONTROLLER_BYTES_MAX = 250;
 const PATH_CHARACTERS = String.raw`[A-Za-z0-9/\-._~%!$&'()*+,;=:]+`;
 const pathText = new RegExp(`^${PATH_CHARACTERS}$`);
 
-/** `acme.io/foo`. */
+/** The name must be a domain-prefixed path such as `acme.io/foo`. */
 function checkController(errors: FieldError[], controller: string): void {
   const path = 'spec.controller';
   if (controller.length > CONTROLLER_BYTES_MAX) errors.push(tooLong(path, '', CONTROLLER_BYTES_MAX));

@@ -21,7 +21,7 @@ type HttpPath = NonNullable<Rule['http']>['paths'][number];
 type Backend = HttpPath['backend'];
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
-/** The old way to name a class. */
+/** The deprecated way to specify the class. */
 export const CLASS_ANNOTATION = 'kubernetes.io/ingress.class';
 const PATH_TYPES = ['Exact', 'ImplementationSpecific', 'Prefix'];
 const BAD_SEQUENCES = ['//', '/./', '/../', '%2f', '%2F'];

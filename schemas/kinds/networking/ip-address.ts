@@ -60,8 +60,9 @@ export const ipAddress = defineKind<IpAddressObject>({
 });
 
 /**
- * One object for each port of the nodes that a Service holds, named after its number. Kubernetes keeps one bitmap of them, which says neither whose a port is nor lets two
- * writers take different ones at once. It is stored like any kind, but nobody outside is shown it.
+ * Reserves one node port for a Service, and is named after the port number. Kubernetes uses a single bitmap instead,
+ * which does not record a port's owner and prevents concurrent allocations. These objects are stored like any others,
+ * but are not exposed through the API.
  */
 export const nodePort = defineKind<IpAddressObject>({
   ...shared,

@@ -1,4 +1,7 @@
-/** Kubernetes' rules for addresses and ranges in text. Those for a value answer messages; none: it is good. */
+/**
+ * Kubernetes' validation of IP addresses and CIDRs. The validators return error messages, or an empty list if the value
+ * is valid.
+ */
 import { type IpFamily, ipRangeText, ipText, parseIp, parseIpRange } from '../../go/ip-address.js';
 import { quoted } from '../../go/quote.js';
 
@@ -7,7 +10,7 @@ const BAD_CIDR = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64
 
 const GOOD: readonly string[] = Object.freeze([]);
 
-/** Without leading zeros, which some read as octal. */
+/** Rejects leading zeros, which some parsers read as octal. */
 const usualIpv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
 export function isIpv4(text: string): boolean {
@@ -18,7 +21,7 @@ export function familyOf(text: string): IpFamily {
   return parseIp(text.split('/', 1)[0]!)?.family ?? (text.includes(':') ? 'IPv6' : 'IPv4');
 }
 
-/** For fields that have always taken any notation of IPv6. */
+/** For legacy fields, which accept non-canonical IPv6 notation. */
 export function looseIp(text: string): readonly string[] {
   switch (parseIp(text)?.notation) {
     case undefined:
@@ -32,7 +35,7 @@ export function looseIp(text: string): readonly string[] {
   }
 }
 
-/** For newer fields, and for names of IPAddresses: one text for each address. */
+/** For newer fields and IPAddress names, which require the canonical form. */
 export function canonicalIp(text: string): readonly string[] {
   const messages = looseIp(text);
   if (messages.length > 0) return messages;
@@ -40,7 +43,7 @@ export function canonicalIp(text: string): readonly string[] {
   return text === canonical ? GOOD : [`must be in canonical form (${quoted(canonical)})`];
 }
 
-/** For fields that have always taken any notation of IPv6. */
+/** For legacy fields, which accept non-canonical IPv6 notation. */
 export function looseCidr(text: string): readonly string[] {
   const range = parseIpRange(text);
   if (!range) return [BAD_CIDR];
@@ -51,7 +54,7 @@ export function looseCidr(text: string): readonly string[] {
   return range.address.value === range.base ? GOOD : ['must not have bits set beyond the prefix length'];
 }
 
-/** For newer fields: one text for each range. */
+/** For newer fields, which require the canonical form. */
 export function canonicalCidr(text: string): readonly string[] {
   const messages = looseCidr(text);
   if (messages.length > 0) return messages;
@@ -67,13 +70,13 @@ export function interfaceAddress(text: string): readonly string[] {
   return text === canonical ? GOOD : [`must be in canonical form (${quoted(canonical)})`];
 }
 
-/** Whether an address leads to the machine itself. */
+/** Whether the text is a loopback address. */
 export function isLoopback(text: string): boolean {
   const ip = parseIp(text);
   return ip !== undefined && (ip.family === 'IPv4' ? ip.value >> 24n === 127n : ip.value === 1n);
 }
 
-/** Why traffic can't be sent to an address. */
+/** Returns the reasons why an address cannot be an endpoint. */
 export function endpointIp(text: string): readonly string[] {
   const ip = parseIp(text);
   if (!ip) return ['must be a valid IP address'];
@@ -89,7 +92,7 @@ export function endpointIp(text: string): readonly string[] {
   return isMulticast ? ['may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)'] : GOOD;
 }
 
-/** About addresses that are legal but written in a way of their own. */
+/** Returns warnings about an address that is accepted but not in canonical form. */
 export function ipWarnings(path: string, text: string): string[] {
   const ip = parseIp(text);
   if (!ip) return [];

@@ -1,4 +1,4 @@
-/** Where a load balancer is reached, in the status of a Service or an Ingress. */
+/** Validates and formats the load balancer addresses in the status of a Service or an Ingress. */
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { parseIp } from '../../go/ip-address.js';
@@ -15,7 +15,7 @@ interface Point {
 const IP_MODES = ['Proxy', 'VIP'];
 const PATH = 'status.loadBalancer.ingress';
 
-/** As the printer columns show it. */
+/** Formats the addresses for a printer column. */
 export function loadBalancerText(points: readonly Point[] = []): string {
   const addresses = points.map(({ ip, hostname }) => ip || hostname || '').filter(Boolean);
   return [...new Set(addresses)].sort().join(',');

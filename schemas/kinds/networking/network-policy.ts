@@ -16,7 +16,7 @@ type IngressRule = NonNullable<PolicySpec['ingress']>[number];
 type Port = NonNullable<IngressRule['ports']>[number];
 type Peer = NonNullable<IngressRule['from']>[number];
 
-/** Both directions in one form. */
+/** An ingress or egress rule in a common form. */
 interface Rule {
   readonly path: string;
   readonly ports: readonly Port[];

@@ -1,4 +1,4 @@
-/** Rules that tie a Service's addresses, their families and the policy about them together. */
+/** Validates that a Service's cluster IPs, IP families and IP family policy are consistent. */
 import type { FieldError } from '../../errors.js';
 import { duplicate, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { familyOf, looseIp } from './ip-rules.js';
@@ -31,7 +31,7 @@ function checkFamilies(errors: FieldError[], { ipFamilies = [], ipFamilyPolicy }
   }
 }
 
-/** Answers whether each is an address, so that more can be said of them together. */
+/** Returns whether all entries are valid, so that they can be checked together. */
 function checkEach(errors: FieldError[], clusterIPs: readonly string[]): boolean {
   const before = errors.length;
   for (const [i, ip] of clusterIPs.entries()) {
@@ -44,7 +44,7 @@ function checkEach(errors: FieldError[], clusterIPs: readonly string[]): boolean
   return areGood;
 }
 
-/** What holds for the fields of one spec. Nothing for ExternalNames, which have none of them. */
+/** Validates the fields of one spec. ExternalName Services have none of these fields. */
 export function serviceAddressErrors(spec: ServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
   if (spec.type === 'ExternalName') return errors;
@@ -97,7 +97,10 @@ function checkFamilyChange(errors: FieldError[], spec: ServiceSpec, old: Service
   }
 }
 
-/** A second address may come and go; the first stays, unless the Service becomes an ExternalName or was one. */
+/**
+ * The secondary address can be added or removed. The primary one is immutable, unless the type changes to or from
+ * ExternalName.
+ */
 export function serviceAddressChangeErrors(spec: ServiceSpec, old: ServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
   if (spec.type === 'ExternalName' || old.type === 'ExternalName') return errors;

@@ -15,13 +15,16 @@ const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const PATH = 'spec.cidrs';
 const CIDRS_MAX = 2;
 
-/** Whether addresses are given out of it. */
+/** Whether addresses can be allocated from the range. */
 export function isReady({ metadata, status }: ServiceCidr): boolean {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   return !metadata.deletionTimestamp && (ready === undefined || ready.status === 'True');
 }
 
-/** The cluster's own range, with the one of the other family that `expected` adds; itself where it has both, and for any other object. */
+/**
+ * Adds the second IP family's range from `expected` to the default ServiceCIDR. Returns `existing` itself if it already
+ * has both ranges or is some other object.
+ */
 export function withSecondRange(
   existing: KubeObject,
   expected: {

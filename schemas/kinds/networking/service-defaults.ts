@@ -1,4 +1,7 @@
-/** Defaults of a Service that need nothing but the Service. Addresses and node ports are given out by whoever originates the write. */
+/**
+ * The defaults of a Service that depend only on the Service. The originator of the write allocates addresses and node
+ * ports.
+ */
 import type { Service } from '../../meta/object.js';
 import { hasAddress, isReachedFromOutside, type ServicePort } from './service-spec.js';
 
@@ -14,7 +17,9 @@ function defaultIngress({ spec, status }: Service): void {
   for (const ingress of status?.loadBalancer?.ingress ?? []) if (ingress.ip) ingress.ipMode ??= 'VIP';
 }
 
-/** In place. Written to only where something is missing, so parts shared with a stored Service stay as they are. */
+/**
+ * Applies the defaults in place. It writes only missing fields, so parts shared with a stored Service are not modified.
+ */
 export function applyServiceDefaults(service: Service): void {
   service.spec ??= {};
   const { spec } = service;

@@ -1,4 +1,4 @@
-/** Which families of addresses a Service gets: what it asks for, what it had, and what the cluster has. */
+/** Determines a Service's IP families from its spec, its previous spec and the cluster's configuration. */
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { invalid } from '../../meta/field-errors.js';
@@ -14,7 +14,7 @@ const sameFamilies = (spec: ServiceSpec, old: ServiceSpec) => deepEqual(spec.ipF
 const isFewer = (now: readonly string[] = [], before: readonly string[] = []) =>
   now.length > 0 && now.length < before.length;
 
-/** A Service that prefers two families keeps what it has, also when the cluster has got a second one or lost it since. */
+/** A PreferDualStack Service keeps its current families, even if the cluster has since gained or lost a family. */
 export function keepsPreference(spec: ServiceSpec, old: ServiceSpec | undefined): boolean {
   const prefers = ({ ipFamilyPolicy }: ServiceSpec) => ipFamilyPolicy === 'PreferDualStack';
   if (!old?.clusterIPs?.length || spec.type !== old.type || !prefers(spec) || !prefers(old)) return false;
@@ -26,7 +26,7 @@ function policyOf(spec: ServiceSpec, old: ServiceSpec | undefined): ServiceSpec[
   return isOpen(spec) ? 'RequireDualStack' : 'SingleStack';
 }
 
-/** Whoever writes the endpoints of such a Service decides what families they are of. */
+/** For a headless Service without a selector, the IP families depend only on its manually managed endpoints. */
 const isOpen = (spec: ServiceSpec) => spec.clusterIP === NO_ADDRESS && Object.keys(spec.selector ?? {}).length === 0;
 
 function reduce(errors: FieldError[], spec: ServiceSpec, old: ServiceSpec): void {
@@ -51,7 +51,7 @@ function checkSingle(errors: FieldError[], { ipFamilyPolicy, clusterIPs, ipFamil
   if (ipFamilies?.length === 2) errors.push(invalid(POLICY, ipFamilyPolicy, `${rule} IP families are specified`));
 }
 
-/** An address that is asked for says its family. */
+/** A requested cluster IP implies its family. */
 function inferFamilies(errors: FieldError[], spec: ServiceSpec, cluster: readonly IpFamily[]): void {
   if (isHeadless(spec)) return;
   const families = [...(spec.ipFamilies ?? [])];
@@ -76,8 +76,8 @@ function checkCluster(errors: FieldError[], spec: ServiceSpec, cluster: readonly
 }
 
 /**
- * Fills in `ipFamilyPolicy` and `ipFamilies`, in place; the errors are those that Kubernetes finds before all others. `cluster` has the families of the cluster's
- * ranges, the usual one first. `old` is absent for a create.
+ * Fills in `ipFamilyPolicy` and `ipFamilies` in place, and returns the errors that Kubernetes reports before all
+ * others. `cluster` lists the families of the cluster's Service CIDRs, primary first. `old` is undefined for a create.
  */
 export function settleFamilies(
   spec: ServiceSpec,

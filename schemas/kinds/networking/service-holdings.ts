@@ -1,4 +1,7 @@
-/** What a Service holds of the cluster's stock: addresses and ports of the nodes. Each is the name of an object, so that it is never given out twice. */
+/**
+ * The cluster IPs and node ports allocated to a Service. Each is reserved by an object with that name, so it cannot be
+ * allocated twice.
+ */
 import { deepEqual } from '../../meta/deep-equal.js';
 import { ipText, parseIp } from '../../go/ip-address.js';
 import type { Service } from '../../meta/object.js';
@@ -8,13 +11,16 @@ import { hasAddress, hasNodePorts, needsHealthCheck, NO_ADDRESS, type ServiceSpe
 export const ADDRESS_TYPE = 'ipaddresses.networking.k8s.io';
 export const NODE_PORT_TYPE = 'nodeports.troupe.dev';
 
-/** The reservation that a Service needs for one address or port: an object of `type` with this name, whose parentRef is the Service. */
+/**
+ * The reservation that a Service needs for one address or port: an object of `type` with this name, whose parentRef is
+ * the Service.
+ */
 export interface Holding {
   readonly type: typeof ADDRESS_TYPE | typeof NODE_PORT_TYPE;
   readonly name: string;
 }
 
-/** Each once: a port may serve several protocols. */
+/** Returns each address and port once, even if a port serves several protocols. */
 export function holdingsOf({ spec = {} }: Service): readonly Holding[] {
   const addresses = hasAddress(spec) ? (spec.clusterIPs ?? []).filter((ip) => ip !== '' && ip !== NO_ADDRESS) : [];
   const ports = hasNodePorts(spec) ? (spec.ports ?? []).map(({ nodePort }) => nodePort) : [];
@@ -27,10 +33,10 @@ export function holdingsOf({ spec = {} }: Service): readonly Holding[] {
 }
 
 const MANAGED_BY = 'ipaddress.kubernetes.io/managed-by';
-/** Kubernetes' name for whoever gives out the addresses of Services. */
+/** Kubernetes' name for the allocator of Service addresses. */
 const ALLOCATOR = 'ipallocator.k8s.io';
 
-/** The object that reserves `holding` for a Service. */
+/** Returns the object that reserves an address or port for a Service. */
 export function reservationOf({ type, name }: Holding, owner: { namespace?: string; name: string }) {
   const spec = { parentRef: { resource: 'services', namespace: owner.namespace, name: owner.name } };
   if (type === NODE_PORT_TYPE) return { apiVersion: 'troupe.dev/v1', kind: 'NodePort', metadata: { name }, spec };
@@ -39,13 +45,14 @@ export function reservationOf({ type, name }: Holding, owner: { namespace?: stri
 }
 
 /**
- * The address of the API's own Service is reserved from the first start on and never given back. So a start that died between the reservation and the Service can take up
- * the reservation that it finds, which nobody else may: it could be of a write that is still under way.
+ * The address of the API's own Service is reserved at bootstrap and never released. If a startup crashed between
+ * creating the reservation and the Service, the next one can therefore adopt the reservation. No other Service may do
+ * so, because the reservation could belong to a write in progress.
  */
 export const isForGood = ({ type }: Holding, owner: { namespace?: string; name: string }): boolean =>
   type === ADDRESS_TYPE && owner.namespace === 'default' && owner.name === 'kubernetes';
 
-/** IPAddresses that people make for purposes of their own are none. */
+/** IPAddresses that users create for their own purposes are not reservations. */
 export function isReservation(type: string, labels: Readonly<Record<string, string>> | undefined): boolean {
   return type === NODE_PORT_TYPE || labels?.[MANAGED_BY] === ALLOCATOR;
 }
@@ -67,7 +74,7 @@ const STOCK = [
 
 const nodePortsOf = (spec: ServiceSpec) => (hasNodePorts(spec) ? spec.ports?.map(({ nodePort = 0 }) => nodePort) : []);
 
-/** Whether a write takes something from the stock or gives it back. `previous` is absent for a create. */
+/** Whether a write allocates or releases an address or node port. `previous` is undefined for a create. */
 export function changesHoldings({ spec = {} }: Service, previous: Service | undefined): boolean {
   if (!previous) return hasAddress(spec);
   const old = previous.spec ?? {};

@@ -1,4 +1,4 @@
-/** Rules for the ports of a Service. */
+/** Validation of a Service's ports. */
 import type { FieldError } from '../../errors.js';
 import { duplicate, forbidden, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, portName, portNumber, qualifiedName } from '../../meta/names.js';
@@ -6,7 +6,7 @@ import type { ServicePort, ServiceSpec } from './service-spec.js';
 
 const PROTOCOLS = ['SCTP', 'TCP', 'UDP'];
 
-/** `value` is there and one of `supported`. */
+/** `value` is required and must be one of `supported`. */
 export function oneOf(
   errors: FieldError[],
   path: string,

@@ -1,4 +1,7 @@
-/** What an update of a Service means by what it leaves out, and what a change of type takes with it. */
+/**
+ * Prepares a Service update: carries over allocated values that the update omits, and drops fields that a new type does
+ * not use.
+ */
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { Service } from '../../meta/object.js';
 import { applyServiceDefaults } from './service-defaults.js';
@@ -18,7 +21,7 @@ const nodePortsOf = ({ ports = [] }: ServiceSpec) =>
 
 const isSubset = (some: ReadonlySet<number>, all: ReadonlySet<number>) => [...some].every((port) => all.has(port));
 
-/** Ports that were given to the Service go on with the ports of the same names, unless the update uses them elsewhere. */
+/** Carries allocated node ports over to the ports with the same names, unless the update uses them elsewhere. */
 function withNodePorts(ports: readonly ServicePort[], spec: ServiceSpec, old: ServiceSpec): ServicePort[] {
   const before = nodePortsOf(old);
   const used = new Set([...nodePortsOf(spec)].filter((nodePort) => before.has(nodePort)));
@@ -29,7 +32,7 @@ function withNodePorts(ports: readonly ServicePort[], spec: ServiceSpec, old: Se
   });
 }
 
-/** What the cluster has given to the Service stays where the update says nothing of it: the manifest that made it can be sent again. */
+/** Keeps allocated values that the update omits, so that the original manifest can be applied again. */
 function keepGiven(spec: ServiceSpec, old: ServiceSpec): void {
   if (hasAddress(old) && hasAddress(spec)) {
     if (!spec.clusterIP && old.clusterIP) spec.clusterIP = old.clusterIP;
@@ -41,7 +44,7 @@ function keepGiven(spec: ServiceSpec, old: ServiceSpec): void {
   }
 }
 
-/** Clients that know only one of the two fields change only that one. */
+/** Keeps `clusterIP` and `clusterIPs` in sync, because a client may know and change only one of them. */
 function alignAddresses(spec: ServiceSpec, old: ServiceSpec): void {
   if (old.clusterIPs?.length && !spec.clusterIPs?.length && spec.clusterIP === old.clusterIP) {
     spec.clusterIPs = old.clusterIPs;
@@ -63,7 +66,10 @@ function withoutNodePort(port: ServicePort): ServicePort {
   return copy;
 }
 
-/** What only the former type had goes with it, unless the update changes it too: then it is for validation to refuse. */
+/**
+ * Drops the fields that only the previous type used. A field that the update also changes is left for validation to
+ * reject.
+ */
 function dropFormer(spec: ServiceSpec, old: ServiceSpec): void {
   if (hasAddress(old) && !hasAddress(spec)) {
     drop(spec, old, 'clusterIP', 'clusterIPs');
@@ -81,7 +87,7 @@ function dropFormer(spec: ServiceSpec, old: ServiceSpec): void {
   if (isReachedFromOutside(old) && !isReachedFromOutside(spec)) drop(spec, old, 'externalTrafficPolicy');
 }
 
-/** Changes `next` in place. Its defaults may not have been set yet. */
+/** Modifies `next` in place. Its defaults may not have been applied yet. */
 export function carryOverService(next: Service, previous: Service): void {
   next.spec = { ...next.spec };
   applyServiceDefaults(next);

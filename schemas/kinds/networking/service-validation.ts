@@ -113,7 +113,7 @@ function checkTraffic(errors: FieldError[], spec: ServiceSpec): void {
   }
 }
 
-/** In Kubernetes' order. */
+/** Returns errors in Kubernetes' order. */
 export function validateService(service: Service): FieldError[] {
   const { metadata, spec = {} } = service;
   const errors = validateObjectMeta(metadata, RULES);

@@ -1,4 +1,4 @@
-/** What Kubernetes warns of in Services that are legal. */
+/** Kubernetes' warnings about valid Services. */
 import { trimSpace } from '../../go/strings.js';
 import type { Service } from '../../meta/object.js';
 import { cidrWarnings, ipWarnings } from './ip-rules.js';
@@ -23,7 +23,7 @@ function typeWarnings({ spec = {} }: Service): string[] {
   return [];
 }
 
-/** In Kubernetes' order. */
+/** Returns warnings in Kubernetes' order. */
 export function serviceWarnings(service: Service): string[] {
   const { metadata, spec = {} } = service;
   const warnings: string[] = [];

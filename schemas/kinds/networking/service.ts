@@ -58,7 +58,7 @@ export const service = defineKind<Service>({
   prepareForCreate(object: Service) {
     object.status = { loadBalancer: {} };
     const { clusterIP, clusterIPs } = object.spec ?? {};
-    // Older clients know only the first of the two.
+    // Older clients set only `clusterIP`.
     if (clusterIP && !clusterIPs?.length) object.spec = { ...object.spec, clusterIPs: [clusterIP] };
   },
   prepareForUpdate: carryOverService,

@@ -1,4 +1,4 @@
-/** v1 Binding: an order to put a pod on a node. Never stored. */
+/** v1 Binding: a request to assign a pod to a node. Never stored. */
 import type { IBinding } from 'kubernetes-models/v1';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';

@@ -1,4 +1,4 @@
-/** Rules of the annotations that mean something in a pod. */
+/** Validation of the pod annotations that Kubernetes interprets. */
 import type { IPodSpec } from 'kubernetes-models/v1';
 import { forbidden, invalid } from '../../meta/field-errors.js';
 import type { Input } from '../input.js';
@@ -51,7 +51,7 @@ export function checkPodAnnotations(errors: Errors, path: Path, annotations: Ann
   }
 }
 
-/** A running pod keeps these. */
+/** AppArmor and mirror pod annotations are immutable. */
 export function checkPodAnnotationUpdate(errors: Errors, path: Path, next: Annotations, previous: Annotations): void {
   if (next === previous) return;
   for (const key in previous) {

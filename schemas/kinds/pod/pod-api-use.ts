@@ -1,8 +1,11 @@
-/** Whether a pod needs anything of the API. One that a node makes itself must not, or the node could read what it likes. Pure. */
+/**
+ * Checks whether a pod references any API object. A pod that a node creates itself must not, or the node could read
+ * arbitrary objects. Pure.
+ */
 import type { Pod, Volume } from '../../meta/object.js';
 import { podReferences } from './pod-references.js';
 
-/** The sources of a volume, or of a part of a projected one, that need the API. */
+/** The volume sources, and projected volume sources, that reference API objects. */
 const SOURCES: readonly (readonly [keyof Volume, string])[] = [
   ['configMap', 'configmaps (via configmap volumes)'],
   ['secret', 'secrets (via secret volumes)'],
@@ -20,7 +23,7 @@ const PROJECTED = [
   ['podCertificate', 'podcertificates'],
 ] as const;
 
-/** The plural of what it needs, in Kubernetes' words. */
+/** Returns Kubernetes' name for the first resource that the pod references, if any. */
 export function neededOfApi(pod: Pod): string | undefined {
   const { serviceAccountName, resourceClaims, volumes = [] } = pod.spec;
   if (serviceAccountName) return 'serviceaccounts';

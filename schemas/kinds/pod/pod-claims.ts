@@ -2,7 +2,10 @@
 import type { MountedClaim } from '../../messages/auction.js';
 import type { Pod, Volume } from '../../meta/object.js';
 
-/** The name of the claim behind a volume; undefined if there is none. The claim of a generic ephemeral volume is named after its pod. */
+/**
+ * The name of the claim behind a volume; undefined if there is none. The claim of a generic ephemeral volume is named
+ * after its pod.
+ */
 export function claimNameOf({ metadata }: Pod, volume: Volume): string | undefined {
   return volume.persistentVolumeClaim?.claimName ?? (volume.ephemeral && `${metadata.name}-${volume.name}`);
 }
