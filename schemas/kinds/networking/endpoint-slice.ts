@@ -160,9 +160,9 @@ export const endpointSlice = defineKind<EndpointSlice>({
   warningsOf,
   columns: [
     NAME_COLUMN,
-    column('AddressType', 'The kind of addresses that the slice holds.'),
+    column('AddressType', 'The type of the addresses in the slice.'),
     column('Ports', 'The ports of each endpoint.'),
-    column('Endpoints', 'The addresses.'),
+    column('Endpoints', 'The endpoint addresses.'),
     AGE_COLUMN,
   ],
   cells: (slice: EndpointSlice, nowMs) => [

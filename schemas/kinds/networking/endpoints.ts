@@ -88,6 +88,6 @@ export const endpoints = defineKind<Endpoints>({
   },
   validate,
   warningsOf,
-  columns: [NAME_COLUMN, column('Endpoints', 'The addresses that are ready, with each port.'), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('Endpoints', 'The ready addresses, with each port.'), AGE_COLUMN],
   cells: (object: Endpoints, nowMs) => [object.metadata.name, shown(object.subsets ?? []), ageCell(object, nowMs)],
 });

@@ -93,8 +93,8 @@ export const ingressClass = defineKind<IngressClass>({
   },
   columns: [
     NAME_COLUMN,
-    column('Controller', 'Who looks after Ingresses of this class.'),
-    column('Parameters', 'An object with more about the class.'),
+    column('Controller', 'The controller that handles Ingresses of this class.'),
+    column('Parameters', 'The object that holds additional configuration for the class.'),
     AGE_COLUMN,
   ],
   cells: (object: IngressClass, nowMs) => [

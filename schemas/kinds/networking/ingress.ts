@@ -154,10 +154,10 @@ export const ingress = defineKind<Ingress>({
   statusWarningsOf: ({ status }: Ingress) => loadBalancerWarnings(status?.loadBalancer?.ingress),
   columns: [
     NAME_COLUMN,
-    column('Class', 'The IngressClass that the Ingress is of.'),
-    column('Hosts', 'The hosts that requests are matched with.'),
-    column('Address', 'Where the load balancer is reached.'),
-    column('Ports', 'The ports that are open: 443 with TLS.'),
+    column('Class', 'The IngressClass of the Ingress.'),
+    column('Hosts', 'The hosts that requests are matched against.'),
+    column('Address', 'The address of the load balancer.'),
+    column('Ports', 'The open ports, including 443 if TLS is configured.'),
     AGE_COLUMN,
   ],
   cells: (object: Ingress, nowMs) => [

@@ -132,7 +132,7 @@ export const networkPolicy = defineKind<NetworkPolicy>({
   applyDefaults,
   validate,
   warningsOf,
-  columns: [NAME_COLUMN, column('Pod-Selector', 'Labels of the pods that the policy is about.'), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('Pod-Selector', 'Label selector for the pods that the policy applies to.'), AGE_COLUMN],
   cells: ({ metadata, spec }: NetworkPolicy, nowMs) => [
     metadata.name,
     formatLabelSelector(spec?.podSelector as LabelSelector),

@@ -88,7 +88,7 @@ export const serviceCidr = defineKind<ServiceCidr>({
   validate: ({ metadata }: ServiceCidr) => validateObjectMeta(metadata, RULES),
   validateCreate: cidrErrors,
   validateUpdate,
-  columns: [NAME_COLUMN, column('CIDRs', 'The ranges that Services get their addresses from.'), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('CIDRs', 'The ranges from which Service addresses are allocated.'), AGE_COLUMN],
   cells: ({ metadata, spec }: ServiceCidr, nowMs) => [
     metadata.name,
     (spec?.cidrs ?? []).join(','),

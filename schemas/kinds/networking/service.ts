@@ -78,7 +78,7 @@ export const service = defineKind<Service>({
     column('External-IP', 'Addresses outside the cluster.'),
     column('Port(s)', 'The ports that the service exposes.'),
     AGE_COLUMN,
-    wideColumn('Selector', 'Labels of the pods that traffic goes to.'),
+    wideColumn('Selector', 'Label selector for the pods that receive traffic.'),
   ],
   cells,
 });
