@@ -1,4 +1,7 @@
-/** Run in a network of its own: holds an address in several ways, and prints whether the machine has it after each. */
+/**
+ * Leases an address in several ways, and prints after each whether the machine has it. Runs in its own network
+ * namespace.
+ */
 import { networkInterfaces } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
@@ -12,7 +15,8 @@ const isThere = () => networkInterfaces()['here']?.some(({ address }) => address
 const macs = async () => runProgram('ip', ['neighbour', 'show', shared.address, 'dev', 'there']);
 
 await runProgram('ip', ['-batch', '-'], 'link add here type veth peer there\nlink set here up\nlink set there up\n');
-// A neighbour that knew the address at another machine. It is this kernel too, which would take the word of its own address for forged.
+// Simulates a neighbor that cached the address for another machine. It shares this kernel, which would otherwise drop
+// announcements of a local address as spoofed.
 await runProgram('sh', ['-c', 'echo 1 > /proc/sys/net/ipv4/conf/there/accept_local']);
 await runProgram('ip', `neighbour add ${shared.address} lladdr 02:00:00:00:00:01 dev there nud stale`.split(' '));
 while (!/state UP/.test(await runProgram('ip', ['link', 'show', 'here']))) await pause(50);

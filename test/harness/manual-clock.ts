@@ -1,4 +1,4 @@
-/** Virtual time: nothing happens until a test moves it. */
+/** A virtual clock that only the test advances. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 
 interface Due {
@@ -31,13 +31,13 @@ export class ManualClock implements Clock {
     return { cancel: () => this.#due.delete(due) };
   }
 
-  /** When the next timer is due, ms from now. */
+  /** Returns the milliseconds until the next timer is due. */
   nextMs(): number | undefined {
     const next = this.#earliest();
     return next && next.atMs - this.#elapsedMs;
   }
 
-  /** Moves to the next timer and runs it. False if there is none within `withinMs`. */
+  /** Advances to the next timer and runs it. Returns false if none is due within `withinMs`. */
   step(withinMs = Number.POSITIVE_INFINITY): boolean {
     const next = this.#earliest();
     if (!next || next.atMs > this.#elapsedMs + withinMs) return false;
@@ -47,14 +47,14 @@ export class ManualClock implements Clock {
     return true;
   }
 
-  /** Runs everything that is due in the next `ms`, at once: no promise settles meanwhile. */
+  /** Runs all timers due within `ms` synchronously, so no promise settles in between. */
   jump(ms: number): void {
     const end = this.#elapsedMs + ms;
     while (this.step(end - this.#elapsedMs));
     this.#elapsedMs = end;
   }
 
-  /** Runs everything that is due in the next `ms`, letting promises settle after each timer. */
+  /** Runs all timers due within `ms`, and lets promises settle after each. */
   async advance(ms: number): Promise<void> {
     const end = this.#elapsedMs + ms;
     await settle();
@@ -73,7 +73,7 @@ export class ManualClock implements Clock {
   }
 }
 
-/** Lets all promises that can settle do so. */
+/** Waits until pending promise callbacks have run. */
 export function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -28,8 +28,9 @@ const mutation = {
 };
 
 /**
- * A small valid object of each stored kind, by type, without what all objects have: apiVersion, kind, a namespace, and a name where any will do. `status` is not for
- * the creation, which drops it, but what /status is then given. A new kind gets its line here: test/unit/gateway/verbs/every-kind.test.ts asks for it.
+ * A small valid object of each stored kind, by resource type. It omits apiVersion, kind, the namespace, and the name
+ * unless that is constrained. `status` is for the status subresource, since a create drops it. Add an entry for each
+ * new kind: every-kind.test.ts requires it.
  */
 export const minimalObjects: Readonly<Record<string, MinimalObject>> = {
   configmaps: { data: { a: '1' } },

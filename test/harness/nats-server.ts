@@ -1,4 +1,4 @@
-/** A real nats-server of a test's own: 127.0.0.1, a free port, a temporary folder. */
+/** Runs a real nats-server on a free loopback port, with a temporary directory. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,9 +11,9 @@ import { findServer } from './debian-binary.js';
 import { freeze } from './freeze.js';
 
 export interface NatsServerOptions {
-  /** More of the configuration file: `max_payload: 70000`, `authorization { … }`. */
+  /** Additional configuration, such as `max_payload: 70000` or `authorization { … }`. */
   readonly config?: string;
-  /** In the url: the user and the password that `config` names. */
+  /** The user and password for the URL, as defined in `config`. */
   readonly user?: string;
   readonly password?: string;
   readonly port?: number;
@@ -34,7 +34,7 @@ export class NatsServer {
     private readonly options: NatsServerOptions,
   ) {}
 
-  /** Throws where there is no nats-server: a test asks `findServer` before. */
+  /** Throws if nats-server is missing, so call `findServer` first. */
   static async start(options: NatsServerOptions = {}): Promise<NatsServer> {
     const found = findServer('nats-server');
     if (found.binary === undefined) throw new Error(found.why);
@@ -45,7 +45,7 @@ export class NatsServer {
         await server.startAgain();
         return server;
       } catch (error) {
-        // Another test may have been faster to take the port.
+        // Another test may have taken the port first.
         if (options.port !== undefined || tries === triesMax || !/address already in use/.test(server.log)) throw error;
       }
     }
@@ -60,12 +60,12 @@ export class NatsServer {
     return this.#child!.pid!;
   }
 
-  /** What it printed. */
+  /** The server's output. */
   get log(): string {
     return this.#log;
   }
 
-  /** On the same port, with another configuration if one is given. */
+  /** Restarts on the same port, optionally with another configuration. */
   async startAgain(config = this.options.config ?? ''): Promise<void> {
     const file = this.#configure(config);
     const child = spawn(this.binary, ['-c', file], { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -73,14 +73,14 @@ export class NatsServer {
     this.#log = '';
     process.removeListener('exit', this.#killAtExit);
     for (const output of [child.stdout, child.stderr]) output.on('data', (bytes: Buffer) => this.#keep(bytes));
-    process.once('exit', this.#killAtExit); // A test that was ended leaves nothing behind.
-    // Its own word: whoever accepts on the port may be somebody else.
+    process.once('exit', this.#killAtExit); // An aborted test must leave no process behind.
+    // The log is checked instead of the port, where another process may be listening.
     for (const end = Date.now() + startDeadlineMs; !this.#log.includes('Server is ready'); await pause(10)) {
       if (child.exitCode !== null || Date.now() > end) throw new Error(`nats-server did not start: ${this.#log}`);
     }
   }
 
-  /** Takes another configuration without a restart. */
+  /** Reloads the configuration without a restart. */
   reload(config: string): void {
     this.#configure(config);
     this.#child!.kill('SIGHUP');
@@ -93,7 +93,7 @@ export class NatsServer {
     return file;
   }
 
-  /** As an operator does; it leaves at once. */
+  /** Stops the server immediately, without lame duck mode. */
   stop(): Promise<void> {
     return this.#end('SIGTERM');
   }
@@ -102,7 +102,7 @@ export class NatsServer {
     return this.#end('SIGKILL');
   }
 
-  /** It accepts connections and says nothing. */
+  /** The kernel still accepts connections, but the server does not respond. */
   freeze(): void {
     freeze(this.#child!.pid!);
   }
@@ -111,7 +111,7 @@ export class NatsServer {
     this.#child!.kill('SIGCONT');
   }
 
-  /** Lame duck: it sends its clients away and ends. Resolves when it has. */
+  /** Enters lame duck mode, which disconnects the clients. Resolves when the server has exited. */
   async lameDuck(): Promise<void> {
     const child = this.#child!;
     const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
@@ -119,7 +119,7 @@ export class NatsServer {
     await ended;
   }
 
-  /** Ends it and removes what it left. */
+  /** Stops the server and deletes its directory. */
   async remove(): Promise<void> {
     await this.kill();
     process.removeListener('exit', this.#killAtExit);
@@ -140,8 +140,8 @@ export class NatsServer {
 }
 
 /**
- * A port that nobody listens on, for a server that is to come (or to be missing). It is below the range from which Linux takes
- * the ports of everybody else's connections and of servers that ask for any port, and random, so that it stays free meanwhile.
+ * Returns an unused port. It is random and below Linux's ephemeral range, so it is unlikely to be taken before the
+ * caller listens on it.
  */
 export async function freePort(): Promise<number> {
   for (;;) {

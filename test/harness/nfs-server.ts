@@ -1,11 +1,14 @@
-/** The kernel's own NFS server. It takes files of the whole machine, so it is for virtual ones alone. */
+/** Runs the kernel's NFS server. It changes machine-wide files, so use it only in a virtual machine. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** Versions before the fourth take more servers. Clients of one that starts wait for its grace time, which is 90 s by default. */
+/**
+ * NFS versions before 4 need additional daemons. After a start, clients wait for the grace period, which defaults to 90
+ * s.
+ */
 const SETTINGS = `[nfsd]
 vers2=n
 vers3=n
@@ -14,7 +17,10 @@ grace-time=10
 lease-time=10
 `;
 
-/** Serves one folder as `127.0.0.1:/`, in the network of this process. The kernel exports nothing of the layers that the virtual machine's disk is made of. */
+/**
+ * Exports a directory as `127.0.0.1:/` in this process's network namespace. The kernel cannot export the virtual
+ * machine's overlay file system.
+ */
 export async function startNfsServer(folder: string): Promise<{ stop(): Promise<unknown> }> {
   mkdirSync(folder, { recursive: true });
   await run('modprobe', ['nfsd']);
@@ -28,7 +34,7 @@ export async function startNfsServer(folder: string): Promise<{ stop(): Promise<
   return { stop: () => run('rpc.nfsd', ['0']) };
 }
 
-/** How many folders of NFS servers this machine has mounted. */
+/** Counts the machine's NFS mounts. */
 export const nfsMounts = (): number =>
   readFileSync('/proc/self/mountinfo', 'utf8')
     .split('\n')

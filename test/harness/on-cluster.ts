@@ -1,4 +1,6 @@
-/** Tests of one file that share one running Troupe, embedded or as a cluster of processes. Each has a namespace of its own, which is gone afterwards. */
+/**
+ * Shares one running Troupe between the tests of a file. Each test gets its own namespace, which is deleted afterwards.
+ */
 import test, { type ExecutionContext } from 'ava';
 import { ensureTestImage, findDocker } from './images.js';
 import { findKubectl } from './kubectl.js';
@@ -14,12 +16,12 @@ export interface RunningTroupe {
   readonly kubeconfig: string;
   readonly url: string;
   readonly kubectl: KubectlSession;
-  /** Whoever serves the API ends in order and is there again at the same address. */
+  /** Gracefully restarts the process that serves the API, at the same address. */
   restartGateway(): Promise<void>;
 }
 
 export interface Place {
-  /** In the test's own namespace. */
+  /** Uses the test's namespace. */
   readonly k: KubectlSession;
   readonly namespace: string;
   readonly troupe: RunningTroupe;
@@ -27,15 +29,18 @@ export interface Place {
 
 export type OnCluster = (title: string, body: (t: ExecutionContext, place: Place) => Promise<void>) => void;
 
-/** In which setting the tests of this process run: `cluster` is NATS, Redis, two hosts, a gateway and an agent, each a process. */
+/** In the `cluster` setting, NATS, Redis, two hosts, a gateway and an agent are separate processes. */
 const isCluster = () => process.env['TROUPE_TEST_SETTING'] === 'cluster';
 
-/** Files that are imported into one (cluster-*.test.ts) share what they can. */
+/** Test files imported by one cluster-*.test.ts share a Troupe if their options are equal. */
 const shared = new Map<string, Promise<RunningTroupe>>();
 let isEndTold = false;
 let count = 0;
 
-/** Starts Troupe before the file's first test and removes it after the last. What the machine can't run is skipped, with the reason in its title. */
+/**
+ * Starts Troupe before the file's first test and removes it after the last. If a requirement is missing, the tests are
+ * skipped with the reason in their titles.
+ */
 export async function onCluster(options: TroupeOptions = {}): Promise<OnCluster> {
   const why = await whyNot(options);
   if (why) return (title, body) => test.skip(`${title} (skipped: ${why})`, body as never);
@@ -91,7 +96,7 @@ async function endAll(): Promise<void> {
   }
 }
 
-/** Undefined where everything that such a cluster needs is there. */
+/** Returns the reason to skip a test if a requirement of such a cluster is missing. */
 export async function whyNot({ runtime }: TroupeOptions): Promise<string | undefined> {
   const kubectl = findKubectl();
   if (kubectl.binary === undefined) return kubectl.why;

@@ -1,4 +1,7 @@
-/** An API server of a test's own, as an add-on brings one. It answers only those whose certificate the cluster's authority of front proxies has signed. */
+/**
+ * An aggregated API server, like an add-on's. It accepts only client certificates signed by the cluster's front proxy
+ * CA.
+ */
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
@@ -15,13 +18,13 @@ export interface Heard {
   readonly method: string;
   readonly url: URL;
   readonly headers: IncomingMessage['headers'];
-  /** In the client's certificate. */
+  /** The common name of the client certificate. */
   readonly client: string;
   // biome-ignore lint/suspicious/noExplicitAny: whatever was sent, which a test looks into
   readonly body: any;
 }
 
-/** The answer's JSON; undefined: 404. Whoever answers by `response` itself answers null. */
+/** Returns the JSON response, undefined for 404, or null if it wrote to `response` itself. */
 export type Answers = (heard: Heard, response: ServerResponse) => object | null | undefined;
 
 export class OtherApiServer {
@@ -32,7 +35,10 @@ export class OtherApiServer {
     private readonly caPem: string,
   ) {}
 
-  /** Where a Service `name` leads, for each of the groups and versions. Resolves once requests are passed on. */
+  /**
+   * Starts the server behind the Service `name` and registers it for each API version. Resolves once requests are
+   * proxied.
+   */
   static async start(k: KubectlSession, name: string, apiVersions: readonly string[], answers: Answers) {
     const trust = await k.get('configmap -n kube-system extension-apiserver-authentication');
     const namespace = k.namespace ?? 'default';

@@ -1,4 +1,4 @@
-/** Whether processes of another user than root can run this checkout: not where it lies in root's own folder. */
+/** Checks whether users other than root can run this checkout. They cannot if it is in root's home directory. */
 import { spawnSync } from 'node:child_process';
 import { troupeProgram } from './troupe-process.js';
 

@@ -1,4 +1,6 @@
-/** Tests that change a machine's network, or must have it to themselves: each gets a network namespace with a Docker Engine of its own. */
+/**
+ * Gives a test its own network namespace and Docker Engine, for tests that change the network or need it exclusively.
+ */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
@@ -12,9 +14,9 @@ import { type ProcessOwner, startTroupe, type TroupeOptions, type TroupeProcess 
 
 export interface OwnMachine {
   readonly owner: ProcessOwner;
-  /** Runs `ip` there, and answers what it prints. */
+  /** Runs `ip` in the namespace and returns its output. */
   ip(line: string): Promise<string>;
-  /** With Docker, unless the options say otherwise. It is removed after the test. */
+  /** Starts Troupe, by default with Docker. It is removed after the test. */
   start(options?: TroupeOptions): Promise<TroupeProcess>;
 }
 

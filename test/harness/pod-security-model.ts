@@ -1,9 +1,12 @@
 /**
- * The Pod Security Standards as the tables of https://kubernetes.io/docs/concepts/security/pod-security-standards/ have them: restricted fields, and allowed values.
- * What comes from elsewhere says so. Knows nothing of the code under test.
+ * A reference model of the Pod Security Standards, from the tables at
+ * https://kubernetes.io/docs/concepts/security/pod-security-standards/. Other sources are noted. It shares no code with
+ * the implementation.
  */
 
-/** What stands at a path such as `spec.containers[*].ports[*].hostPort`: one value for each item of a list, undefined where it isn't set. */
+/**
+ * Returns the values at a path such as `spec.containers[*].ports[*].hostPort`: one per list item, undefined if unset.
+ */
 function at(value: any, path: string): any[] {
   let found = [value];
   for (const step of path.split('.')) {
@@ -22,7 +25,7 @@ const only = (values: readonly unknown[], allowed: readonly unknown[]) => values
 const onlyOrLocal = (values: readonly string[], allowed: readonly string[]) =>
   values.every((one) => allowed.includes(one) || one.startsWith('localhost/'));
 
-/** A container's field may be undefined if the pod's is set, and the pod's if those of all containers are. */
+/** A container's field may be unset if the pod's is set, and the pod's if every container's is set. */
 function isSetForAll(pod: object, path: string, allowed: readonly unknown[]): boolean {
   const [ofPod] = at(pod, `spec.${path}`);
   const inEffect = ofContainers(pod, path).map((value) => value ?? ofPod);
@@ -31,7 +34,7 @@ function isSetForAll(pod: object, path: string, allowed: readonly unknown[]): bo
 
 export const CAPABILITIES =
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT';
-/** Each with the minor version since which it is allowed. */
+/** The value is the Kubernetes minor version that first allowed the sysctl. */
 export const SYSCTLS = {
   'kernel.shm_rmid_forced': 0,
   'net.ipv4.ip_local_port_range': 0,
@@ -60,10 +63,10 @@ const hasOwnUsers = (pod: any, minor: number) => minor >= 35 && pod.spec.hostUse
 const hasDefaultProc = (pod: object) => only(ofContainers(pod, 'securityContext.procMount'), [undefined, 'Default']);
 
 interface Control {
-  /** What a refusal calls it. */
+  /** The name used in the rejection message. */
   readonly reason: string;
   readonly since?: number;
-  /** The reason of a baseline control that isn't told beside this one, which is stricter. */
+  /** The baseline control that this stricter one replaces in the message. */
   readonly covers?: string;
   holds(pod: any, minor: number): boolean;
 }
@@ -109,7 +112,7 @@ const BASELINE: readonly Control[] = [
     reason: 'seccompProfile',
     holds(pod, minor) {
       if (minor >= 19) return only(ofAll(pod, 'securityContext.seccompProfile.type'), [undefined, ...PROFILES]);
-      // There were annotations before there was the field, as older editions of the page say.
+      // Annotations preceded the field, according to older editions of the page.
       const keys = ['seccomp.security.alpha.kubernetes.io/pod', 'container.seccomp.security.alpha.kubernetes.io/'];
       return keys.every((key) => onlyOrLocal(annotated(pod, key), ['runtime/default', 'docker/default']));
     },
@@ -156,11 +159,11 @@ const RESTRICTED: readonly Control[] = [
       (ofContainers(pod, 'securityContext.capabilities.drop').every((dropped) => dropped?.includes('ALL')) &&
         only(ofContainers(pod, 'securityContext.capabilities.add[*]'), ['NET_BIND_SERVICE'])),
   },
-  // The page about user namespaces: restricted pods keep the default, also with users of their own.
+  // From the page about user namespaces: restricted pods must keep the default, even with `hostUsers: false`.
   { reason: 'procMount', covers: 'procMount', holds: hasDefaultProc },
 ];
 
-/** Those that a level has in a minor version of Kubernetes. */
+/** Returns the controls of a level in a Kubernetes minor version. */
 export function controlsOf(level: string, minor: number): readonly Control[] {
   const known = (all: readonly Control[]) => all.filter(({ since = 0 }) => since <= minor);
   if (level === 'privileged') return [];
@@ -168,7 +171,7 @@ export function controlsOf(level: string, minor: number): readonly Control[] {
   return [...known(BASELINE).filter(({ reason }) => !stricter.some(({ covers }) => covers === reason)), ...stricter];
 }
 
-/** Sorted. */
+/** The result is sorted. */
 export const modelReasons = (pod: object, level: string, minor: number): string[] =>
   controlsOf(level, minor)
     .flatMap((control) => (control.holds(pod, minor) ? [] : control.reason))

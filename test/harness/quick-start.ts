@@ -1,4 +1,7 @@
-/** Comes before each test file, which has a process of its own: five hundred of them load mostly the same sources, and spend a third of their time on that. */
+/**
+ * Speeds up module loading. It is preloaded into each test file's process, which would otherwise spend a third of its
+ * time loading mostly the same sources.
+ */
 import { enableCompileCache, registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
 

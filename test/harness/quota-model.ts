@@ -1,4 +1,7 @@
-/** What pods and Services take of a quota, worked out slowly and one resource after the other, as the documentation says it. Knows nothing of the code under test. */
+/**
+ * A reference model of the quota usage of pods and Services, written from Kubernetes' documentation. It shares no code
+ * with the implementation.
+ */
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 const FACTORS: Readonly<Record<string, number>> = {
@@ -36,7 +39,7 @@ function ofPod(spec: any, which: Which, resource: string): number {
   const own = spec.resources?.[which]?.[resource];
   const total = own === undefined ? ofContainers(spec, which, resource) : thousandthsOf(own);
   const overhead = thousandthsOf(spec.overhead?.[resource] ?? '0');
-  // Where nothing is limited, overhead limits nothing either.
+  // Overhead is added to a limit only if there is one.
   return which === 'limits' && !total ? 0 : (total ?? 0) + overhead;
 }
 
@@ -46,7 +49,7 @@ function isLiving({ metadata, status }: any, nowMs: number): boolean {
   return !deletionTimestamp || Date.parse(deletionTimestamp) + deletionGracePeriodSeconds * 1_000 >= nowMs;
 }
 
-/** An amount of one resource, in thousandths. */
+/** Returns the usage of one resource, in thousandths. */
 export function modelUsage(objects: readonly KubeObject[], name: string, nowMs: number): number {
   const takes = (object: any): number => {
     const { kind, spec } = object;
@@ -65,18 +68,18 @@ export function modelUsage(objects: readonly KubeObject[], name: string, nowMs: 
   return objects.reduce((sum, object) => sum + takes(object), 0);
 }
 
-/** A write of one object, with `before` where it is an update. */
+/** A write of one object. `before` is set for an update. */
 export interface ModelWrite {
   readonly object: KubeObject;
   readonly before: KubeObject | undefined;
 }
 
-/** What a write asks for, in thousandths: nothing where it needs less than before. */
+/** Returns the additional usage of a write in thousandths, or zero if usage decreases. */
 export function modelDemand({ object, before }: ModelWrite, name: string, nowMs: number): number {
   return Math.max(0, modelUsage([object], name, nowMs) - modelUsage(before ? [before] : [], name, nowMs));
 }
 
-/** A quota, in thousandths. */
+/** A quota whose amounts are in thousandths. */
 export class ModelQuota {
   constructor(
     readonly hard: Readonly<Record<string, number>>,
@@ -84,7 +87,7 @@ export class ModelQuota {
     private readonly nowMs: number,
   ) {}
 
-  /** Answers the resources that the write would bring above their limit, sorted. It is charged only where there is none. */
+  /** Returns the sorted resources whose limit the write would exceed. The write is charged only if there are none. */
   charge(write: ModelWrite): string[] {
     const names = Object.keys(this.hard).sort();
     const demand = (name: string) => modelDemand(write, name, this.nowMs);
@@ -93,7 +96,7 @@ export class ModelQuota {
     return exceeded;
   }
 
-  /** A write that was charged did not happen. */
+  /** Refunds a charged write that did not happen. */
   giveBack(write: ModelWrite): void {
     for (const name of Object.keys(this.hard)) this.used[name]! -= modelDemand(write, name, this.nowMs);
   }

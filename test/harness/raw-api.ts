@@ -1,4 +1,4 @@
-/** Requests of exactly these bytes to a running cluster, as its administrator. */
+/** Sends raw HTTP requests to a running cluster, as its administrator. */
 import { readFileSync } from 'node:fs';
 import { type Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -15,9 +15,9 @@ export interface RawAnswer {
 export interface RawOptions {
   readonly type?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Without it, the request comes from nobody. */
+  /** Sends no client certificate. */
   readonly anonymous?: boolean;
-  /** Without it, the answer is waited for as long as the connection lasts. */
+  /** Without a signal, there is no timeout. */
   readonly signal?: AbortSignal;
 }
 
@@ -55,7 +55,7 @@ export function rawApi(kubeconfigPath: string, { verifyServer = true } = {}): Ra
     });
 }
 
-/** Node sends the body of a DELETE without any length otherwise. */
+/** Node would otherwise send a DELETE body without a Content-Length. */
 function lengthOf(body: string | Buffer | undefined, headers: object): Record<string, string> {
   return body === undefined || 'transfer-encoding' in headers
     ? {}

@@ -1,6 +1,6 @@
 /**
- * RBAC as Kubernetes' documentation describes it (https://kubernetes.io/docs/reference/access-authn-authz/rbac/), without any regard to speed: every request looks at every
- * binding. It shares no code with what it judges.
+ * A reference model of RBAC, written from https://kubernetes.io/docs/reference/access-authn-authz/rbac/. Each request
+ * scans every binding. It shares no code with the implementation.
  */
 export interface ModelRule {
   readonly verbs: readonly string[];

@@ -1,4 +1,4 @@
-/** Real Redis servers for tests: each on a free port of 127.0.0.1, in a folder of its own, ended by its process id. */
+/** Runs real Redis servers, each on a free loopback port with its own directory. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
@@ -11,23 +11,23 @@ import { findServer } from './debian-binary.js';
 import { freeze } from './freeze.js';
 
 export interface RedisServerOptions {
-  /** Of the append-only file; `none`: no file at all. */
+  /** The fsync policy of the append-only file. `none` disables the file. */
   readonly appendFsync?: 'always' | 'everysec' | 'no' | 'none';
   readonly password?: string;
   /** Lines of an ACL file, `user host on >secret ~* +@all`. Replaces `password`. */
   readonly acl?: readonly string[];
-  /** As redis.conf has them: `maxmemory: '64mb'`. */
+  /** Settings of redis.conf, such as `maxmemory: '64mb'`. */
   readonly settings?: Readonly<Record<string, string>>;
   readonly replicaOf?: { readonly port: number };
 }
 
-/** Why tests on a real Redis are skipped, if they are. */
+/** Returns the reason to skip a test if redis-server is missing. */
 export function whyNoRedis(): string | undefined {
   const found = findServer('redis-server');
   return found.binary === undefined ? found.why : undefined;
 }
 
-/** A test that was ended leaves nothing behind. */
+/** Killed at exit, so that an aborted test leaves no process behind. */
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
@@ -45,7 +45,7 @@ export class RedisServer {
         return server;
       } catch (error) {
         await server.end();
-        if (tries >= 5) throw error; // Else somebody took the port before it did.
+        if (tries >= 5) throw error; // Retry, since another process may have taken the port.
       }
     }
   }
@@ -65,7 +65,7 @@ export class RedisServer {
     return this.#process?.pid ?? 0;
   }
 
-  /** A connection of the test's own, not the store's. */
+  /** A connection for the test, separate from the store's. */
   get control(): Redis {
     if (!this.#control) {
       this.#control = new Redis(this.url, { protocol: 2, retryStrategy: () => 50, disableClientInfo: true });
@@ -117,7 +117,7 @@ export class RedisServer {
       .join('');
   }
 
-  /** Until it takes commands: a log-in that is refused is an answer, loading is none. */
+  /** Waits until the server accepts commands. An authentication error counts as ready; LOADING does not. */
   async #answers(): Promise<void> {
     for (const end = Date.now() + deadlineFor(); ; ) {
       const probe = new Redis(this.url, {
@@ -142,7 +142,7 @@ export class RedisServer {
     }
   }
 
-  /** Ends it as a crash does; its folder stays. */
+  /** Simulates a crash. The directory is kept. */
   async kill(): Promise<void> {
     const child = this.#process;
     this.#process = undefined;
@@ -165,7 +165,7 @@ export class RedisServer {
     this.#process?.kill('SIGCONT');
   }
 
-  /** The current piece of the append-only file, which grows with each write. */
+  /** The current part of the append-only file, which grows with each write. */
   get appendFile(): string {
     return join(this.directory, 'appendonlydir', 'appendonly.aof.1.incr.aof');
   }
@@ -174,30 +174,30 @@ export class RedisServer {
     return statSync(this.appendFile).size;
   }
 
-  /** Loses what was written after the file had that length. Only while the server is down. */
+  /** Truncates the append-only file to lose later writes. The server must be stopped. */
   cutAppendFile(bytes: number): void {
     truncateSync(this.appendFile, bytes);
   }
 
-  /** A copy of what is on the disk. */
+  /** Copies the server's data on disk. */
   backup(): string {
     const copy = mkdtempSync(join(tmpdir(), 'troupe-redis-backup-'));
     cpSync(join(this.directory, 'appendonlydir'), copy, { recursive: true });
     return copy;
   }
 
-  /** Puts a backup in the place of what is on the disk. Only while the server is down. */
+  /** Replaces the data on disk with a backup. The server must be stopped. */
   restore(backup: string): void {
     const folder = join(this.directory, 'appendonlydir');
     rmSync(folder, { recursive: true, force: true });
     cpSync(backup, folder, { recursive: true });
   }
 
-  /** Ends it and removes its folder. */
+  /** Stops the server and deletes its directory. */
   async end(): Promise<void> {
     this.#control?.disconnect();
     await this.kill();
-    // A child of it that writes the log anew goes on for a moment, and makes files in there.
+    // A child process that rewrites the append-only file can still create files for a moment.
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 10 });
   }
 }

@@ -1,8 +1,8 @@
-/** Other API servers, for tests in which there are none. */
+/** Stand-ins for tests without aggregated API servers. */
 import type { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import type { FrontProxy, RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 
-/** The same in each run, as keys of the machine's chance are not. */
+/** Constant, because generated keys would differ between runs. */
 export const frontProxy: FrontProxy = {
   certificates: async () => ({ caPem: 'front proxy CA', certificatePem: 'certificate', keyPem: 'key' }),
 };

@@ -1,4 +1,6 @@
-/** A certificate with an RSA key, which Node can't make, for rsa.example and rsa.localhost. Nothing but tests believes it. */
+/**
+ * A test certificate for rsa.example and rsa.localhost with an RSA key. It is recorded because Node cannot issue one.
+ */
 export const rsaCertificate = {
   chain: `-----BEGIN CERTIFICATE-----
 MIIDNjCCAh6gAwIBAgIUdLgUnYyZPkB8R7PcAmoIuTtqkWUwDQYJKoZIhvcNAQEL
@@ -52,7 +54,7 @@ awGQkanMdYjZ1RZ38qAO2ScIVIrLH4d1LGA4TYUneSNNE2wUcTzdIsr9t46uxvLt
 `,
 };
 
-/** For weak.example, with a key of 1,024 bits, which OpenSSL refuses as Debian sets it up. */
+/** A certificate for weak.example with a 1,024-bit key, which Debian's OpenSSL configuration rejects. */
 export const weakCertificate = {
   chain: `-----BEGIN CERTIFICATE-----
 MIICJTCCAY6gAwIBAgIUBqXlknFn2DFC0AN/JMHyZKYeQlAwDQYJKoZIhvcNAQEL

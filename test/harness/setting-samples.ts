@@ -1,4 +1,4 @@
-/** Contents of files that settings name. */
+/** Sample contents of the files that settings refer to. */
 const secretOf = (name: string): string => Buffer.from(name.padEnd(32, '.')).toString('base64');
 
 /** An EncryptionConfiguration for Secrets. Each provider is `identity` or the name of an AES-GCM key. */

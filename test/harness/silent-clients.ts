@@ -1,6 +1,7 @@
 /**
- * `node silent-clients.js PORT COUNT GREETING`: opens connections, of which the first GREETING speak TLS and then say nothing, half a request, or good-bye too
- * early; the others don't even greet. Prints `open` once all stand, and keeps them.
+ * `node silent-clients.js PORT COUNT GREETING` opens COUNT connections. The first GREETING complete the TLS handshake
+ * and then send nothing, send half a request, or close early. The rest send nothing at all. It prints `open` when all
+ * are established, and keeps them open.
  */
 import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
@@ -9,7 +10,7 @@ import { connect } from 'node:tls';
 
 const [port, count, greeting] = process.argv.slice(2).map(Number) as [number, number, number];
 const AT_ONCE = 100;
-/** Connections that come faster than they are accepted are tried again after a second. */
+/** If connections arrive faster than they are accepted, the kernel retries only after a second. */
 const PAUSE_MS = 15;
 
 async function open(index: number): Promise<void> {

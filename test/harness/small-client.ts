@@ -1,10 +1,10 @@
-/** `npm run k` as a process, against a running cluster. */
+/** Runs `troupe k` as a process against a running cluster. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { deadlineFor } from './deadlines.js';
 
-// The bundle, where it is built, starts in a fifth of the time.
+// Prefers the bundle, which starts faster.
 const builds = ['../../bundle/main.js', '../../cli/main.js'].map((name) =>
   fileURLToPath(new URL(name, import.meta.url)),
 );

@@ -1,4 +1,4 @@
-/** A control plane over a memory store, in virtual time: for tests of what the parts do together. */
+/** A control plane over an in-memory store, in virtual time, for tests of several components together. */
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
@@ -19,14 +19,14 @@ export interface Stage {
 
 interface StageOptions {
   readonly logger?: Logger;
-  /** See writes after the cluster's own. */
+  /** These run after the built-in plugins. */
   readonly plugIns?: readonly AdmissionPlugIn[] | undefined;
   readonly plugInChoice?: PlugInChoice | undefined;
-  /** The process that had the store before, and has ended. */
+  /** A stopped stage whose store is reused. */
   readonly after?: Stage;
 }
 
-/** Namespaces `default` and `kube-system` exist, and a range that Services get addresses from; no controller runs. */
+/** Creates the namespaces `default` and `kube-system` and a Service range. No controller runs. */
 export async function startStage(options: StageOptions & { cidrs?: readonly string[] } = {}): Promise<Stage> {
   const stage = emptyStage(options);
   await stage.controlPlane.start(['auctioneer', 'bidder', 'node-link']);
@@ -41,7 +41,7 @@ export async function startStage(options: StageOptions & { cidrs?: readonly stri
   return stage;
 }
 
-/** Nothing of the control plane is started. */
+/** Does not start the control plane. */
 export function emptyStage({ logger = silentLogger, plugIns = [], plugInChoice, after }: StageOptions = {}): Stage {
   const clock = after?.clock ?? new ManualClock();
   const turn = new SystemTurn();

@@ -1,8 +1,8 @@
-/** A TCP connection in the middle, so that a test can cut it, hold it, or lead it elsewhere. */
+/** A TCP proxy with which a test can cut, stall or redirect connections. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
-/** Bytes that pass before a connection is cut, by direction. */
+/** The number of bytes forwarded in each direction before a connection is cut. */
 export interface Cut {
   readonly toServer?: number;
   readonly toClient?: number;
@@ -21,7 +21,7 @@ export class TcpProxy {
   readonly #pairs = new Set<Pair>();
   #held = false;
 
-  /** Leads to a port of 127.0.0.1. */
+  /** Forwards to a loopback port. */
   static async start(targetPort: number): Promise<TcpProxy> {
     const server = createServer();
     const proxy = new TcpProxy(server, targetPort);
@@ -58,7 +58,7 @@ export class TcpProxy {
       server.destroy();
     };
     const pass = (to: Socket, direction: keyof Cut) => (bytes: Buffer) => {
-      if (this.#held || pair.isSilent) return; // Lost, as in a network that has gone.
+      if (this.#held || pair.isSilent) return; // Dropped, as in a network partition.
       const most = pair.left[direction];
       pair.left[direction] -= bytes.length;
       if (bytes.length < most) to.write(bytes);
@@ -69,12 +69,12 @@ export class TcpProxy {
     for (const socket of [client, server]) socket.on('close', end).on('error', () => {});
   }
 
-  /** Cuts each of the present connections once so many more bytes have passed. */
+  /** Cuts each open connection after this many more bytes. */
   cutAfter(cut: Cut): void {
     for (const { left } of this.#pairs) Object.assign(left, UNCUT, cut);
   }
 
-  /** Ends all connections. */
+  /** Closes all connections. */
   sever(): void {
     for (const { client, server } of this.#pairs) {
       client.destroy();
@@ -83,19 +83,19 @@ export class TcpProxy {
     this.#pairs.clear();
   }
 
-  /** Swallows everything from now on, without a word to either side. */
+  /** Silently drops all data from now on. */
   hold(): void {
     this.#held = true;
   }
 
-  /** Connections made from now on lead there. */
+  /** Forwards new connections to this port. */
   leadTo(port: number): void {
     this.targetPort = port;
     this.#held = false;
     this.sever();
   }
 
-  /** The address is another machine's from now on: whoever is connected hears nothing any more, and isn't told. */
+  /** Simulates the address moving to another machine: open connections go silent without being closed. */
   moveTo(port: number): void {
     for (const pair of this.#pairs) pair.isSilent = true;
     this.targetPort = port;

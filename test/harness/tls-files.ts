@@ -1,11 +1,11 @@
-/** Certificates for a server of one test, made anew. */
+/** Generates certificates for a test's server. */
 import { Certificates, type RecordStore, serverNames } from '../../gateway/access/certificates.js';
 import type { TlsFiles } from '../../gateway/http/https-server.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 
 export interface TestTls extends TlsFiles {
-  /** Of the administrator. */
+  /** The administrator's client certificate. */
   readonly admin: { readonly cert: string; readonly key: string; readonly ca: string };
 }
 

@@ -1,4 +1,4 @@
-/** An OpenID Connect issuer of a test: an HTTPS server on this machine that says what it signs with, and signs what the test wants. */
+/** A local OpenID Connect issuer that publishes its keys over HTTPS and signs any claims that the test gives it. */
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:https';
@@ -30,7 +30,7 @@ export interface TokenIssuerServer {
   readonly key: TestKey;
 }
 
-/** Ends with the test. */
+/** Stops with the test. */
 export async function tokenIssuer(t: { teardown(end: () => void): void }): Promise<TokenIssuerServer> {
   const { certificatePem: cert, keyPem, caPem } = await tlsFiles();
   const key = aKey('one');

@@ -1,4 +1,4 @@
-/** Troupe as a user starts it: a process of its own with a data folder of its own, ended and removed with the test. */
+/** Runs Troupe as a user does, in its own process and data directory. Both are removed after the test. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { deadlineFor } from './deadlines.js';
 /** `npm test` selects the bundle, which is what users run and starts in half the time. The default is the compiler's output. */
 export const troupeProgram =
   process.env['TROUPE_TEST_PROGRAM'] ?? fileURLToPath(new URL('../../cli/main.js', import.meta.url));
-/** Pods of tests may ask for any name: none of these questions leaves the machine. */
+/** Keeps the DNS queries of test pods from leaving the machine. */
 export const noUpstream = ['--dns-upstream', '127.0.0.1:9'] as const;
 const startDeadlineMs = deadlineFor();
 const stopDeadlineMs = deadlineFor(40_000);
@@ -20,23 +20,23 @@ const stopDeadlineMs = deadlineFor(40_000);
 export interface TroupeOptions {
   readonly runtime?: 'docker' | 'simulated';
   readonly nodes?: number;
-  /** An existing folder, to start again on it; a new one otherwise. */
+  /** An existing data directory. By default a new one is created. */
   readonly data?: string;
-  /** `host:port`; default 127.0.0.1:0, which takes any free port. Empty: the flag is left out. */
+  /** `host:port`. The default, 127.0.0.1:0, takes any free port. An empty string omits the flag. */
   readonly api?: string;
-  /** More of the command line. */
+  /** Additional flags. */
   readonly flags?: readonly string[];
-  /** Says nothing of runtime and nodes. */
+  /** Omits `--runtime` and `--nodes`. */
   readonly asBefore?: boolean;
   readonly as?: ProcessOwner;
 }
 
-/** Who runs a process, and what is added to its environment. */
+/** The user and additional environment of a process. */
 export interface ProcessOwner {
   readonly uid?: number;
   readonly gid?: number;
   readonly env?: Readonly<Record<string, string>>;
-  /** Stands before its command and becomes it, so that it runs in another network. */
+  /** A command prefix that runs it in another network namespace. The prefix must exec the command. */
   readonly entering?: readonly string[];
 }
 
@@ -83,7 +83,7 @@ export class TroupeProcess {
     return this.#child.pid!;
   }
 
-  /** Everything that it has printed. */
+  /** The output since the last start. */
   get output(): string {
     return this.#output;
   }
@@ -102,10 +102,10 @@ export class TroupeProcess {
 
   log(): string {
     const file = path.join(this.dataFolder, 'troupe.log');
-    return existsSync(file) ? readFileSync(file, 'utf8') : ''; // It is created with its first line.
+    return existsSync(file) ? readFileSync(file, 'utf8') : ''; // The file is created with its first line.
   }
 
-  /** Resolves once it has printed that it is ready. Rejects, with what it printed, where it ends first. */
+  /** Resolves once Troupe is ready. Rejects with its output if it exits first. */
   async ready(): Promise<this> {
     let gone = false;
     void this.#ended.then(() => (gone = true));
@@ -115,12 +115,12 @@ export class TroupeProcess {
     return this;
   }
 
-  /** Ends in order and begins again, on the same data and at the same address. */
+  /** Restarts gracefully, with the same data and address. */
   async restartGateway(): Promise<void> {
     await this.#restart('SIGTERM');
   }
 
-  /** kill -9, and a new start on the same data and at the same address. */
+  /** Sends SIGKILL and starts again, with the same data and address. */
   async crash(meanwhile?: () => Promise<void>): Promise<void> {
     await this.#restart('SIGKILL', meanwhile);
   }
@@ -133,12 +133,12 @@ export class TroupeProcess {
     await this.ready();
   }
 
-  /** Its exit code (null after a signal) and all that it printed. */
+  /** Resolves with the exit code (null after a signal) and the output. */
   async ended(): Promise<Ended> {
     return { code: await this.#ended, output: this.#output };
   }
 
-  /** Sends a signal and waits for the end; SIGTERM stops in order, SIGKILL is the power cut. */
+  /** Sends a signal and waits for the exit. SIGTERM stops gracefully; SIGKILL simulates a crash. */
   async stop(signal: 'SIGINT' | 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<Ended> {
     this.#child.kill(signal);
     const late = setTimeout(() => this.#child.kill('SIGKILL'), stopDeadlineMs);
@@ -148,7 +148,7 @@ export class TroupeProcess {
   }
 }
 
-/** A running cluster, and nothing left of it afterwards: containers, networks, mounts and folder are removed. */
+/** Starts a cluster. Its containers, networks, mounts and data directory are removed after the test. */
 export async function startTroupe(
   t: { teardown(fn: () => Promise<void>): void } | undefined,
   options: TroupeOptions = {},
@@ -158,14 +158,14 @@ export async function startTroupe(
   return troupe.ready();
 }
 
-/** Repeatable. */
+/** Idempotent. */
 export async function removeTroupe(troupe: TroupeProcess): Promise<void> {
   await troupe.stop();
   await runTroupe(['down', '--purge', '--data', troupe.dataFolder], troupe.owner).catch(() => undefined);
   rmSync(troupe.dataFolder, { recursive: true, force: true });
 }
 
-/** One command of the program to its end. Rejects where it fails. */
+/** Runs a `troupe` command to completion. Rejects if it fails. */
 export async function runTroupe(
   args: readonly string[],
   owner?: ProcessOwner,

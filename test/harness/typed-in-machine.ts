@@ -1,4 +1,4 @@
-/** `troupe` as somebody types it on a machine of the lab. */
+/** Runs `troupe` commands on a lab machine. */
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
@@ -16,14 +16,14 @@ async function said(child: ChildProcess): Promise<Typed> {
   return { code: await code, stdout, stderr };
 }
 
-/** With another version of `troupe`, which lies in that folder. */
+/** Runs the version of `troupe` in the directory `root`. */
 export const typedOf = (root: string, machine: LabMachine, ...words: readonly string[]): Promise<Typed> =>
   said(machine.troupeOf(root, ...words));
 
 export const typedIn = (machine: LabMachine, ...words: readonly string[]): Promise<Typed> =>
   said(machine.troupe(...words));
 
-/** What it prints. Rejects where it fails, with what it and the machine's programs have said. */
+/** Returns the command's output. If it fails, rejects with that output and the machine's logs. */
 export async function okIn(machine: LabMachine, ...words: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await typedIn(machine, ...words);
   if (code === 0) return stdout;
@@ -32,7 +32,7 @@ export async function okIn(machine: LabMachine, ...words: readonly string[]): Pr
   throw new Error(`${machine.plan.name}: troupe ${words.join(' ')}: ${stdout}${stderr}\n${programs}`);
 }
 
-/** The token in a line that `troupe` has printed. */
+/** Extracts the join token from the output of `troupe`. */
 export function tokenIn(printed: string): string {
   const [, token] = /join (troupe1\.\S+)/.exec(printed) ?? [];
   if (token === undefined) throw new Error(`no token was printed: ${printed}`);

@@ -1,8 +1,11 @@
-/** How much memory processes take where nobody else runs the same Node: a test's own Node would otherwise share its pages with them, and they would seem smaller. */
+/**
+ * Measures the memory of processes as if no other process ran the same Node binary. Pages shared with the test's own
+ * Node would otherwise make them look smaller.
+ */
 import { closeSync, openSync, readFileSync, readlinkSync, readSync } from 'node:fs';
 
 const pageBytes = 4_096;
-/** One number for each page of the address space; its highest bit says that the page is in memory. */
+/** The pagemap has one entry per virtual page; the highest bit is set if the page is resident. */
 const entryBytes = 8;
 
 interface Mapping {
@@ -14,7 +17,7 @@ interface Mapping {
   readonly pssKb: number;
 }
 
-/** The PSS of these processes in kB, with each page of the programs that they run counted once and whole. */
+/** Returns the PSS of these processes in kB, counting each resident page of their executables once and in full. */
 export function unsharedPssKb(pids: readonly number[]): number {
   const programPages = new Set<string>();
   let kilobytes = 0;
@@ -42,7 +45,7 @@ function mappingsOf(pid: number): Mapping[] {
   }));
 }
 
-/** Their numbers within the file. */
+/** Returns page numbers relative to the mapped file. */
 function pagesInMemory(pid: number, { start, end, offset }: Mapping): number[] {
   const entries = Buffer.alloc(((end - start) / pageBytes) * entryBytes);
   const pagemap = openSync(`/proc/${pid}/pagemap`, 'r');

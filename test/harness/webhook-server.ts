@@ -1,4 +1,6 @@
-/** An admission webhook of a test: an HTTPS server on this machine that answers as the test says, and notes what it is asked. */
+/**
+ * An admission webhook for tests: a local HTTPS server that responds as the test specifies and records its requests.
+ */
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
@@ -9,18 +11,18 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { memoryRecords } from './tls-files.js';
 
-/** What it answers beside the uid; or what it does with the request by itself. */
+/** The response without its uid, or a function that handles the request itself. */
 export type Reaction = object | ((response: ServerResponse, review: any) => void);
 
 export interface WebhookServer {
   readonly port: number;
-  /** As a webhook's clientConfig has it. */
+  /** In the format of a webhook's clientConfig. */
   readonly caBundle: string;
   /** The `request` of each review, in order. */
   readonly asked: any[];
   /** The paths and queries that were called, in order. */
   readonly called: string[];
-  /** The connections that it has taken, in order. */
+  /** The accepted connections, in order. */
   readonly connections: Socket[];
 }
 
@@ -30,7 +32,9 @@ export const patching = (...patch: object[]) => ({
   patch: Buffer.from(JSON.stringify(patch)).toString('base64'),
 });
 
-/** By path. Also proves to be the Service `hook` in `default`. Ends with the test. */
+/**
+ * Reactions are keyed by path. The certificate is also valid for the Service `hook` in `default`. Stops with the test.
+ */
 export async function webhookServer(
   t: { teardown(end: () => void): void },
   reactions: Readonly<Record<string, Reaction>>,

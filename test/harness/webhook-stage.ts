@@ -1,4 +1,4 @@
-/** An API in memory that enforces, with webhooks of a test. */
+/** An in-memory API that enforces admission, for tests with webhooks. */
 import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
 import { ApiStage } from './api-stage.js';
 import type { WebhookServer } from './webhook-server.js';
@@ -17,12 +17,12 @@ export class WebhookStage {
     await api.ok('POST', '/api/v1/namespaces/default/serviceaccounts', {
       apiVersion: 'v1',
       kind: 'ServiceAccount',
-      metadata: { name: 'default' }, // Pods wait for it.
+      metadata: { name: 'default' }, // Pods cannot be created before it exists.
     });
     return new WebhookStage(api);
   }
 
-  /** Registers webhooks of `server` for ConfigMaps, each for its path, unless `more` says something else. */
+  /** Registers one webhook of `server` per path. They match ConfigMaps unless `more` overrides that. */
   async register(kind: 'Mutating' | 'Validating', server: WebhookServer, ...webhooks: object[]): Promise<void> {
     const plural = `${kind.toLowerCase()}webhookconfigurations`;
     const name = `${kind.toLowerCase()}-${server.port}`;

@@ -1,11 +1,11 @@
-/** An admission plug-in that looks at every write and keeps what it saw, in its order. */
+/** An admission plugin that records every write in order. */
 import type { AdmissionPlugIn, AdmissionRequest } from '../../runtime/writes/plug-in.js';
 import { splitKey } from '../../schemas/meta/object.js';
 
 export interface Sighting {
   readonly id: string;
   readonly stage: 'change 1' | 'change 2' | 'check';
-  /** `CREATE pods/binding`. */
+  /** For example `CREATE pods/binding`. */
   readonly write: string;
   readonly username: string;
   readonly key: string;
@@ -13,11 +13,11 @@ export interface Sighting {
   readonly kind: string | undefined;
 }
 
-/** What somebody needs the right to. */
+/** A write by a system component, as the permission that it needs. */
 export interface SystemWrite {
   readonly user: string;
   readonly groups: readonly string[];
-  /** One of them is enough. */
+  /** Any one of them is sufficient. */
   readonly verbs: readonly string[];
   readonly group: string;
   readonly resource: string;
@@ -35,7 +35,7 @@ const VERBS = {
 
 export class WriteRecorder {
   readonly sightings: Sighting[] = [];
-  /** All writes of the cluster's own parts since the start, each form of them once. */
+  /** The distinct writes of system components since the start. */
   readonly ofSystem = new Map<string, SystemWrite>();
   readonly plugIn: AdmissionPlugIn = {
     name: 'Recorder',
@@ -44,7 +44,7 @@ export class WriteRecorder {
     check: (request) => this.#note(request, 'check'),
   };
 
-  /** The stages in which each such write was seen: a list for each id. */
+  /** Returns, for each matching write ID, the admission stages that saw it. */
   stagesOf(write: string, about: Partial<Sighting> = {}): readonly string[][] {
     const wanted = Object.entries(about) as [keyof Sighting, string][];
     const found = this.sightings.filter(
