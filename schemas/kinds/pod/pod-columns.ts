@@ -1,4 +1,4 @@
-/** What `kubectl get pods` shows, cell for cell as Kubernetes' own printer computes it. */
+/** The columns of `kubectl get pods`, computed exactly as Kubernetes' printer does. */
 import type { IContainerState, IContainerStateTerminated, IContainerStatus } from 'kubernetes-models/v1';
 import { ageOf, humanDuration } from '../../meta/human-duration.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
@@ -19,7 +19,7 @@ export const podColumns: readonly Column[] = [
   wideColumn('Readiness Gates', 'Readiness gates whose condition is true, of all readiness gates.'),
 ];
 
-/** What is learnt while walking the container statuses. */
+/** Accumulated while iterating over the container statuses. */
 interface Tally {
   reason: string;
   ready: number;
@@ -38,7 +38,7 @@ function endReason({ reason, signal, exitCode = 0 }: Input<IContainerStateTermin
   return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
 }
 
-/** Why initialization is not over; undefined when this container does not hold it up. */
+/** Returns the status text for an init container that has not completed. */
 function initReason(state: Input<IContainerState> | undefined, index: number, total: number): string {
   if (state?.terminated) return `Init:${endReason(state.terminated)}`;
   const waiting = state?.waiting?.reason;

@@ -1,4 +1,4 @@
-/** Rules of when a container starts again: after it ended, and after its resources changed. */
+/** Validation of a container's restart policy, restart rules and resize policy. */
 import type { IContainer, IContainerResizePolicy, IContainerRestartRule } from 'kubernetes-models/v1';
 import { duplicate, invalid, notSupported, required, tooMany } from '../../meta/field-errors.js';
 import type { Input } from '../input.js';
@@ -10,7 +10,7 @@ const RESTART_POLICIES: readonly string[] = ['Always', 'Never', 'OnFailure'];
 const RESIZABLE: readonly string[] = ['cpu', 'memory'];
 const RESIZE_POLICIES: readonly string[] = ['NotRequired', 'RestartContainer'];
 
-/** Whether a change of cpu or memory restarts the container. */
+/** The resize policy specifies whether a change of cpu or memory restarts the container. */
 export function checkResizePolicy(
   errors: Errors,
   path: Path,
@@ -48,7 +48,7 @@ function checkRestartRules(errors: Errors, path: Path, rules: readonly Input<ICo
   });
 }
 
-/** `restartPolicy` and its rules, of the container itself, not of the pod. */
+/** Validates the container's own `restartPolicy` and its rules, not the pod's. */
 export function checkRestart(errors: Errors, path: Path, container: Input<IContainer>): void {
   const { restartPolicy, restartPolicyRules } = container;
   if (restartPolicy !== undefined && !RESTART_POLICIES.includes(restartPolicy)) {
@@ -61,7 +61,7 @@ export function checkRestart(errors: Errors, path: Path, container: Input<IConta
   checkRestartRules(errors, path.child('restartPolicyRules'), restartPolicyRules);
 }
 
-/** Without a policy an init container's rules aren't looked at. */
+/** An init container's rules are not validated if it has no restart policy. */
 export function checkInitRestart(errors: Errors, path: Path, container: Input<IContainer>): void {
   if (container.restartPolicy !== undefined) checkRestart(errors, path, container);
   else if (container.restartPolicyRules?.length) errors.push(required(path.child('restartPolicy'), RULES_NEED_POLICY));

@@ -1,4 +1,4 @@
-/** Rules of containers, init containers and ephemeral containers. */
+/** Validation of containers, init containers and ephemeral containers. */
 import type { IContainer, IContainerPort, IEphemeralContainer, IPodSpec } from 'kubernetes-models/v1';
 import { trimSpace } from '../../go/strings.js';
 import { duplicate, forbidden, invalid, notFound, pushInvalid, required } from '../../meta/field-errors.js';
@@ -50,7 +50,7 @@ function checkPorts(errors: Errors, container: Path, ports: readonly Input<ICont
   }
 }
 
-/** Host ports must differ, over all the containers given. */
+/** Host ports must be unique across the given containers. */
 function checkHostPorts(errors: Errors, list: Path, containers: readonly Input<IContainer>[]): void {
   let seen: Set<string> | undefined;
   for (let c = 0; c < containers.length; c++) {
@@ -66,7 +66,7 @@ function checkHostPorts(errors: Errors, list: Path, containers: readonly Input<I
   }
 }
 
-/** What holds for containers of all sorts. */
+/** The rules common to all kinds of containers. */
 function checkCommon(errors: Errors, path: Path, container: Input<IContainer>, scope: PodScope): void {
   if (!container.name) errors.push(required(path.child('name')));
   else checkLabel(errors, path, 'name', container.name);
@@ -159,7 +159,7 @@ const FORBIDDEN_IN_EPHEMERAL = [
 ] as const;
 const NOT_IN_EPHEMERAL = 'cannot be set for an Ephemeral Container';
 
-/** Every container has `resources`. */
+/** Defaulting gives every container a `resources` object, so an empty one counts as unset. */
 function isSet(value: unknown, field: string): boolean {
   if (field === 'resources') return Object.keys(value ?? {}).length > 0;
   return Array.isArray(value) ? value.length > 0 : value !== undefined;
@@ -194,7 +194,7 @@ export function checkEphemeralContainers(errors: Errors, path: Path, spec: Input
   });
 }
 
-/** Only of pods: old templates may hold such images. */
+/** Applies only to pods, because existing templates may contain such images. */
 export function checkImageSpace(errors: Errors, path: Path, container: Input<IContainer>): void {
   const image: string = container.image ?? '';
   if (trimSpace(image).length === image.length) return;

@@ -27,7 +27,7 @@ function defaultProbe(probe: Input<IProbe>): void {
   if (probe.grpc) probe.grpc.service ??= '';
 }
 
-/** A container's own stop signal is only an alpha feature of 1.36, which drops it. */
+/** Drops `lifecycle.stopSignal`, as Kubernetes 1.36 does because the feature is alpha. */
 function dropStopSignal(container: Input<IContainer>): void {
   const { stopSignal: _, ...kept } = container.lifecycle ?? {};
   if (Object.keys(kept).length > 0) container.lifecycle = kept;
@@ -66,7 +66,7 @@ function defaultContainer(container: Input<IContainer>): void {
   if (context && context.procMount === '') context.procMount = 'Default';
 }
 
-/** `serviceAccount` is the old name; both are always the same. */
+/** Keeps the deprecated `serviceAccount` equal to `serviceAccountName`. */
 function mirrorServiceAccount(spec: Input<IPodSpec>): void {
   if (!spec.serviceAccountName && spec.serviceAccount) spec.serviceAccountName = spec.serviceAccount;
   if (spec.serviceAccountName && spec.serviceAccount !== spec.serviceAccountName) {
@@ -74,7 +74,7 @@ function mirrorServiceAccount(spec: Input<IPodSpec>): void {
   }
 }
 
-/** What Pods and pod templates have in common. */
+/** The defaults common to Pods and pod templates. */
 function defaultPodSpec(spec: Input<IPodSpec>): void {
   if (!spec.dnsPolicy) spec.dnsPolicy = 'ClusterFirst';
   if (!spec.restartPolicy) spec.restartPolicy = 'Always';
@@ -96,7 +96,7 @@ function defaultHostPorts(containers: readonly Input<IContainer>[] | undefined):
   }
 }
 
-/** `podIP` is the first of `podIPs`, and what counts where they differ. */
+/** Keeps `podIP` equal to the first of `podIPs`. If they differ, `podIP` wins. */
 function mirrorAddresses(pod: { status?: Input<IPodStatus> }): void {
   const { podIP, podIPs } = pod.status!;
   const first = podIPs?.[0]?.ip;
@@ -104,7 +104,9 @@ function mirrorAddresses(pod: { status?: Input<IPodStatus> }): void {
   else if (first && !podIP) pod.status = { ...pod.status, podIP: first };
 }
 
-/** Only of Pods, not of templates: what would otherwise show up in every workload. */
+/**
+ * Includes the defaults that apply only to Pods. Templates don't get them, so that they don't appear in every workload.
+ */
 export function defaultPod(pod: { spec?: Input<IPodSpec>; status?: Input<IPodStatus> }): void {
   pod.spec ??= {};
   const { spec } = pod;

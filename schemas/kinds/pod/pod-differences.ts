@@ -1,4 +1,4 @@
-/** The text that shows what changed in a spec, for errors about forbidden changes. */
+/** Formats a diff of two specs, for errors about forbidden changes. */
 import { deepEqual } from '../../meta/deep-equal.js';
 
 const LINES_MAX = 40;

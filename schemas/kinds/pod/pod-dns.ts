@@ -1,4 +1,4 @@
-/** Rules of a pod's names: dnsConfig, hostAliases, and the addresses in them. */
+/** Validation of a pod's dnsConfig and hostAliases. */
 import type { IHostAlias, IPodDNSConfig } from 'kubernetes-models/v1';
 import { invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, underscoredSubdomain } from '../../meta/names.js';

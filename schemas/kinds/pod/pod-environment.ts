@@ -1,4 +1,4 @@
-/** Rules of `env` and `envFrom`. */
+/** Validation of `env` and `envFrom`. */
 import type {
   IConfigMapEnvSource,
   IConfigMapKeySelector,
@@ -49,7 +49,7 @@ function checkValueFrom(errors: Errors, path: Path, variable: Input<IEnvVar>): v
   else if (sources > 1) errors.push(invalid(path, '', 'may not have more than one field specified at a time'));
 }
 
-/** One good source and no value: nearly always, so it is asked before paths are made. */
+/** Fast path for the common case of one valid source and no value, which avoids building field paths. */
 function isOrdinary({ value, valueFrom }: Input<IEnvVar>): boolean {
   const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = valueFrom ?? {};
   if (value || resourceFieldRef || fileKeyRef) return false;
@@ -99,7 +99,7 @@ export function checkEnvFrom(errors: Errors, container: Path, envFrom: readonly 
 const readsFiles = ({ env }: Input<IContainer>): boolean =>
   env?.some(({ valueFrom }) => valueFrom?.fileKeyRef) ?? false;
 
-/** Variables are read only from files that the pod's own containers can have written. */
+/** A `fileKeyRef` must refer to an emptyDir volume, which only the pod's own containers can write. */
 export function checkFileVolumes(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   const { containers, initContainers, ephemeralContainers } = spec;
   if (![containers, initContainers, ephemeralContainers].some((list) => list?.some(readsFiles))) return;

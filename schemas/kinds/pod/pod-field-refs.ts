@@ -43,7 +43,7 @@ const RESOURCES: readonly string[] = [
 const BYTE_DIVISORS = '1, 1k, 1M, 1G, 1T, 1P, 1E, 1Ki, 1Mi, 1Gi, 1Ti, 1Pi, 1Ei';
 const BYTE_DIVISOR_LIST: readonly string[] = BYTE_DIVISORS.split(', ');
 
-/** `metadata.labels['key']` in its two parts; undefined without a subscript. */
+/** Splits `metadata.labels['key']` into path and key. Returns undefined if there is no subscript. */
 function splitSubscript(fieldPath: string): { path: string; key: string } | undefined {
   if (!fieldPath.endsWith("']")) return undefined;
   const open = fieldPath.indexOf("['");
@@ -110,7 +110,7 @@ function checkDivisor(errors: Errors, path: Path, resource: string, divisor: str
   }
 }
 
-/** `inVolume`: a file names the container, an environment variable means its own. */
+/** With `inVolume`, the reference must name a container. An environment variable defaults to its own container. */
 export function checkResourceFieldRef(
   errors: Errors,
   path: Path,

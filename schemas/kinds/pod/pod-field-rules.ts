@@ -1,4 +1,4 @@
-/** Rules for single values that several parts of a PodSpec share. Each adds to `errors` what it finds. */
+/** Validators for single values, shared by several parts of a PodSpec. Each appends to `errors`. */
 import type { IVolume } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
@@ -8,7 +8,7 @@ import type { Path } from './pod-path.js';
 
 export type Errors = FieldError[];
 
-/** What a container's rules need to know of its pod. */
+/** The pod-level context that container validation needs. */
 export interface PodScope {
   /** The volumes without errors, by name. */
   readonly volumes: ReadonlyMap<string, Input<IVolume>>;
@@ -48,7 +48,7 @@ export function checkFileMode(errors: Errors, path: Path, name: string, mode: nu
   if (mode !== undefined && (mode > 0o777 || mode < 0)) errors.push(invalid(path.child(name), mode, FILE_MODE));
 }
 
-/** `value` is one of `supported`; absent is fine. */
+/** `value` is optional and must be one of `supported`. */
 export function checkOneOf(
   errors: Errors,
   path: Path,
@@ -59,7 +59,7 @@ export function checkOneOf(
   if (value !== undefined && !supported.includes(value)) errors.push(notSupported(path.child(name), value, supported));
 }
 
-/** `value` is there and one of `supported`. */
+/** `value` is required and must be one of `supported`. */
 export function checkEnum(
   errors: Errors,
   path: Path,
@@ -89,7 +89,7 @@ export function checkQualifiedName(errors: Errors, path: () => Path, value: stri
 
 const SIMPLE_PORT_NAME = /^[a-z][a-z0-9]{0,14}$/;
 
-/** Good without a look at all the rules of port names. */
+/** Fast path: a name that matches is valid without checking the full port name rules. */
 export const isSimplePortName = (name: string) => SIMPLE_PORT_NAME.test(name);
 
 export function checkPortNumberOrName(errors: Errors, path: Path, port: number | string | undefined): void {
@@ -104,13 +104,13 @@ export function checkNoBacksteps(errors: Errors, path: Path, name: string, targe
   if (hasBacksteps(target)) errors.push(invalid(path.child(name), target, "must not contain '..'"));
 }
 
-/** A relative path that stays inside: a subPath, a seccomp profile. */
+/** A relative path that does not escape its directory, such as a subPath or a seccomp profile. */
 export function checkDescendingPath(errors: Errors, path: Path, name: string, target: string): void {
   if (target.charCodeAt(0) === 47) errors.push(invalid(path.child(name), target, 'must be a relative path'));
   checkNoBacksteps(errors, path, name, target);
 }
 
-/** A relative path of a file in a volume; names that begin with `..` belong to the volume's writer. */
+/** A relative path of a file in a volume. Names that start with `..` are reserved for the volume's atomic writer. */
 export function checkLocalPath(errors: Errors, path: Path, name: string, target: string): void {
   checkDescendingPath(errors, path, name, target);
   if (target.startsWith('..') && !target.startsWith('../')) {

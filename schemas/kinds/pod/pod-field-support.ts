@@ -1,15 +1,15 @@
 /**
- * What Troupe does with every field of a PodSpec. A field is applied, by the node agent, the scheduler or a controller,
- * or it has a limitation, which causes a warning at the write and an event on the pod. A test compares this table with
- * the OpenAPI schema, and docs/pod-fields.md with this table.
+ * How Troupe handles every field of a PodSpec. A field is either applied (by the node agent, the scheduler or a
+ * controller) or has a limitation, which causes a warning on write and an event on the pod. A test compares this table
+ * with the OpenAPI schema and with docs/reference/pod-fields.md.
  */
 
 export interface Limitation {
   /** The cause, the effect, and what to use instead. */
   readonly message: string;
-  /** Which values it concerns. By default, all but empty ones. */
+  /** The values to which the limitation applies. By default, all non-empty values. */
   readonly concerns?: (value: unknown) => boolean;
-  /** Of the event; `UnsupportedField` by default. */
+  /** The event's reason; `UnsupportedField` by default. */
   readonly reason?: string;
   /** The API server does not store the field, so no node sees it. */
   readonly isDropped?: true;

@@ -4,7 +4,10 @@ const PART = '[a-z0-9]+(?:(?:__?|\\.|-+)[a-z0-9]+)*';
 const HOST = '(?:[A-Za-z0-9-]+(?:\\.[A-Za-z0-9-]+)*|\\[[0-9a-fA-F:]+\\])(?::\\d+)?';
 const REPOSITORY = new RegExp(`^(?:${HOST}/)?${PART}(?:/${PART})*$`);
 
-/** `Always` for `latest` and for no tag at all, unless a digest pins the image or no image can have the name; `IfNotPresent` otherwise. */
+/**
+ * `Always` for `latest` and for no tag at all, unless a digest pins the image or no image can have the name;
+ * `IfNotPresent` otherwise.
+ */
 export function pullPolicyOf(image: string | undefined): 'Always' | 'IfNotPresent' {
   if (!image) return 'IfNotPresent';
   const at = image.indexOf('@');

@@ -1,4 +1,6 @@
-/** matchLabelKeys and mismatchLabelKeys become expressions of the selectors when a pod is created (KEP-3633, KEP-3243). */
+/**
+ * matchLabelKeys and mismatchLabelKeys become expressions of the selectors when a pod is created (KEP-3633, KEP-3243).
+ */
 import type { IPodAffinityTerm, IPodSpec } from 'kubernetes-models/v1';
 import type { SelectorInput } from '../../meta/label-selector.js';
 import type { Input } from '../input.js';
@@ -14,12 +16,12 @@ function extend(selector: SelectorInput, keys: readonly string[] | undefined, op
 }
 
 function extendTerm(term: Input<IPodAffinityTerm> | undefined, labels: Labels): void {
-  if (!term?.labelSelector) return; // No selector matches nothing, whatever is added.
+  if (!term?.labelSelector) return; // An absent selector matches nothing, whatever is added to it.
   extend(term.labelSelector, term.matchLabelKeys, 'In', labels);
   extend(term.labelSelector, term.mismatchLabelKeys, 'NotIn', labels);
 }
 
-/** In place; once per pod, at its creation. */
+/** Modifies the pod in place. Call it once, when the pod is created. */
 export function applyMatchLabelKeys(pod: {
   metadata: { labels?: Labels };
   spec: Pick<Input<IPodSpec>, 'affinity' | 'topologySpreadConstraints'>;

@@ -1,4 +1,4 @@
-/** Which ConfigMaps and Secrets a pod mentions. Pure. Keys as `ConfigMap/<namespace>/<name>`. */
+/** Lists the ConfigMaps and Secrets that a pod references, as keys like `ConfigMap/<namespace>/<name>`. Pure. */
 import type { Pod } from '../../meta/object.js';
 
 export function mentionedConfig(pod: Pod): Set<string> {

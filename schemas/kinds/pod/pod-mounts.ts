@@ -1,4 +1,4 @@
-/** Rules of `volumeMounts` and `volumeDevices`. */
+/** Validation of `volumeMounts` and `volumeDevices`. */
 import type { IContainer, IVolumeDevice, IVolumeMount } from 'kubernetes-models/v1';
 import { forbidden, invalid, notFound, notSupported, required } from '../../meta/field-errors.js';
 import type { Input } from '../input.js';
@@ -67,7 +67,7 @@ function checkAgainstDevices(
   }
 }
 
-/** Found, alone at its place, and nothing special: nearly always. */
+/** Fast path for the common case: the volume exists, the mount path is unique, and no options are set. */
 function isOrdinary(mounts: readonly Input<IVolumeMount>[], i: number, scope: PodScope): boolean {
   const mount = mounts[i]!;
   if (!mount.mountPath || !scope.volumes.has(mount.name ?? '') || (i > 0 && isRepeated(mounts, i))) return false;

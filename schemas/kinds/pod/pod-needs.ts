@@ -1,4 +1,7 @@
-/** What a pod needs of its node. The scheduler, which chooses the node, and the node's agent, which checks again, ask the same rules. Pure. */
+/**
+ * Computes the resources and host ports that a pod needs on its node. The scheduler and the node agent's admission
+ * check share this code. Pure.
+ */
 import type { HostPort } from '../../messages/auction.js';
 import type { Container, PodSpec } from '../../meta/object.js';
 import { milliOf, valueOf } from '../../meta/quantity.js';
@@ -24,7 +27,10 @@ function raise(total: Sum, least: Amounts): void {
   for (const name in least) total[name] = Math.max(total[name] ?? 0, least[name] ?? 0);
 }
 
-/** The sum of containers and sidecars, or the most that any init container has beside the sidecars started before it. */
+/**
+ * Returns the sum over containers and sidecars or, if larger, the peak of any init container plus the sidecars started
+ * before it.
+ */
 function together(spec: PodSpec, amountsOfOne: (container: Container) => Sum): Sum {
   const total: Sum = {};
   for (const container of spec.containers) add(total, amountsOfOne(container));
@@ -41,7 +47,10 @@ function together(spec: PodSpec, amountsOfOne: (container: Container) => Sum): S
   return total;
 }
 
-/** What all of it may use. A resource is missing, or 0, where nothing bounds it; containers without a limit count for nothing here. */
+/**
+ * Returns the pod's total limits. An unlimited resource is missing or 0, and containers without a limit contribute
+ * nothing.
+ */
 export function podLimits(spec: PodSpec): Sum {
   const total = together(spec, ({ resources }) => amountsOf(resources?.limits));
   Object.assign(total, amountsOf(spec.resources?.limits));
@@ -50,16 +59,22 @@ export function podLimits(spec: PodSpec): Sum {
   return total;
 }
 
-/** With overhead. `unsaid`: what a container that doesn't request a resource is taken to need of it. */
+/**
+ * Returns the pod's total requests, including overhead. `defaults` has the amounts assumed for a container without a
+ * request.
+ */
 export function podNeeds(spec: PodSpec, unsaid: Amounts = {}): Sum {
   const total = together(spec, ({ resources }) => ({ ...unsaid, ...amountsOf(resources?.requests) }));
-  // Requests of the pod as a whole (KEP-2837) stand for those of its containers.
+  // Pod-level requests (KEP-2837) override the sum of the containers' requests.
   Object.assign(total, amountsOf(spec.resources?.requests));
   add(total, amountsOf(spec.overhead));
   return total;
 }
 
-/** Those of what runs together; defaulting has given each port of a pod in the host's network its host port. */
+/**
+ * Returns the host ports of containers and sidecars. For hostNetwork pods, defaulting has already set each port's
+ * hostPort.
+ */
 export function hostPortsOf(spec: PodSpec): HostPort[] {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   return [...spec.containers, ...sidecars].flatMap(({ ports = [] }: Container) =>

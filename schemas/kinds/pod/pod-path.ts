@@ -1,4 +1,4 @@
-/** Field paths that cost one small object each until an error needs their text. */
+/** Field paths that cost only one small object each until an error needs their text. */
 
 /** A path such as `spec.containers[0].image`. Immutable; the text is built only by `toString`. */
 export class Path {

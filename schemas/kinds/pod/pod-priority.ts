@@ -1,8 +1,8 @@
-/** Pods that the cluster can't do without. */
+/** Identifies system-critical pods. */
 import type { Pod } from '../../meta/object.js';
 
-/** That of `system-cluster-critical`. */
+/** The priority of `system-cluster-critical`. */
 const CRITICAL = 2_000_000_000;
 
-/** Machines keep them whatever they are short of. */
+/** Nodes never evict critical pods under resource pressure. */
 export const isCritical = ({ spec }: Pick<Pod, 'spec'>): boolean => (spec.priority ?? 0) >= CRITICAL;

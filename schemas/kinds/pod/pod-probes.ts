@@ -1,4 +1,4 @@
-/** Rules of probes and lifecycle hooks. */
+/** Validation of probes and lifecycle hooks. */
 import type { IContainer, IHTTPGetAction, ILifecycleHandler, IProbe, ISleepAction } from 'kubernetes-models/v1';
 import { forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { httpHeaderName } from '../../meta/names.js';
@@ -28,7 +28,7 @@ function checkSleep(errors: Errors, path: Path, action: Input<ISleepAction>, gra
 /** The actions of a probe and of a lifecycle hook. */
 type Handler = Pick<Input<IProbe & ILifecycleHandler>, 'exec' | 'httpGet' | 'tcpSocket' | 'grpc' | 'sleep'>;
 
-/** The handler has the action `name`. */
+/** Validates the action `name`, which the handler must have. */
 function checkAction(
   errors: Errors,
   path: Path,
@@ -46,7 +46,7 @@ function checkAction(
 const PROBE_HANDLERS = ['exec', 'httpGet', 'tcpSocket', 'grpc'] as const;
 const HOOK_HANDLERS = ['exec', 'httpGet', 'tcpSocket', 'sleep'] as const;
 
-/** The common case, which needs no search for its action. */
+/** Fast path for the common case of an httpGet action only. */
 const isOrdinaryHttp = (handler: Handler): handler is With<Handler, 'httpGet'> =>
   Boolean(handler.httpGet) && !handler.exec && !handler.tcpSocket && !handler.grpc && !handler.sleep;
 
@@ -86,7 +86,7 @@ function checkSuccessThreshold(errors: Errors, path: Path, probe: Input<IProbe>)
   }
 }
 
-/** All three probes of a container that runs beside others. */
+/** Validates the three probes of a regular container or sidecar. */
 export function checkProbes(
   errors: Errors,
   container: Path,

@@ -1,4 +1,4 @@
-/** The quality-of-service class of a pod, which decides who is killed first when memory runs out. */
+/** A pod's quality-of-service class, which determines which pods are killed first when memory runs out. */
 import type { IPodSpec, IResourceRequirements } from 'kubernetes-models/v1';
 import { milliOf } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
@@ -10,14 +10,14 @@ interface Sums {
   cpuLimit: number;
   memoryRequest: number;
   memoryLimit: number;
-  /** Each holder limits both cpu and memory. */
+  /** Every container, or the pod itself, limits both cpu and memory. */
   allLimited: boolean;
 }
 
 const milliOr0 = (quantity: string | number | undefined) =>
   quantity === undefined ? 0 : Math.max(0, milliOf(quantity));
 
-/** A limit without a request is a request too, also before defaulting. */
+/** A limit without a request counts as the request, even before defaulting. */
 function addHolder(sums: Sums, resources: Input<IResourceRequirements> | undefined): void {
   const limits = resources?.limits;
   const requests = resources?.requests;
@@ -30,11 +30,11 @@ function addHolder(sums: Sums, resources: Input<IResourceRequirements> | undefin
   if (cpuLimit === 0 || memoryLimit === 0) sums.allLimited = false;
 }
 
-/** Pure. Takes `status.qosClass` for nothing: the class follows from the spec alone. */
+/** Computes the class from the spec alone, ignoring `status.qosClass`. Pure. */
 export function qosClassOf(pod: { spec: Input<IPodSpec> }): QosClass {
   const { spec } = pod;
   const sums: Sums = { cpuRequest: 0, cpuLimit: 0, memoryRequest: 0, memoryLimit: 0, allLimited: true };
-  // Also where the pod's own are empty, as Kubernetes has it.
+  // As in Kubernetes, pod-level resources take precedence even if they are empty.
   if (spec.resources) addHolder(sums, spec.resources);
   else {
     for (const { resources } of spec.containers ?? []) addHolder(sums, resources);

@@ -1,16 +1,19 @@
-/** Every object that a pod names, and so its node may read. Pure. Keys as `<Kind>/<namespace>/<name>`. */
+/**
+ * Lists every object that a pod references, and that its node may therefore read, as keys like
+ * `<Kind>/<namespace>/<name>`. Pure.
+ */
 import type { Pod, Volume } from '../../meta/object.js';
 import { claimsOf } from './pod-claims.js';
 import { mentionedConfig } from './pod-mentions.js';
 
-/** What a volume's driver logs in with. */
+/** Returns the Secret with the credentials of a volume's driver. */
 function secretOf(volume: Volume): string | undefined {
   const { azureFile, cephfs, cinder, csi, flexVolume, iscsi, rbd, scaleIO, storageos } = volume;
   const other = cephfs ?? cinder ?? flexVolume ?? iscsi ?? rbd ?? scaleIO ?? storageos;
   return azureFile?.secretName ?? csi?.nodePublishSecretRef?.name ?? other?.secretRef?.name;
 }
 
-/** Claims for devices by name; those that are made from a template stand in the pod's status. */
+/** Returns the names of the pod's ResourceClaims. Those generated from a template are listed in the pod's status. */
 function deviceClaims({ spec, status }: Pod): string[] {
   const made = [...(status?.resourceClaimStatuses ?? []), ...(spec.resourceClaims ?? [])];
   const names = made.map(({ resourceClaimName }) => resourceClaimName);

@@ -1,4 +1,7 @@
-/** The resize subresource: cpu and memory of containers, and of a pod as a whole, in place (KEP-1287, KEP-5419). */
+/**
+ * The resize subresource, which changes the cpu and memory of containers or of the whole pod in place (KEP-1287,
+ * KEP-5419).
+ */
 import type { IContainer, IPodSpec, IResourceRequirements } from 'kubernetes-models/v1';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid } from '../../meta/field-errors.js';
@@ -10,7 +13,10 @@ import { type Path, SPEC } from './pod-path.js';
 import { qosClassOf } from './pod-qos.js';
 import { validatePod } from './pod-validation.js';
 
-/** The old containers with the new resources; the new list itself where containers were added, removed or renamed, for validation to refuse. */
+/**
+ * Returns the previous containers with the new resources. If containers were added, removed or renamed, returns the new
+ * list for validation to reject.
+ */
 function resized(
   next: readonly Input<IContainer>[] | undefined,
   previous: readonly Input<IContainer>[] | undefined,
@@ -27,7 +33,7 @@ function isRemoved(next: object = {}, previous: object = {}): boolean {
   return Object.keys(previous).some((name) => !(name in next));
 }
 
-/** `of`: whose they are, in the words of the refusal. */
+/** `of` is a prefix for the error message, such as `pod-level `. */
 function checkRemoved(
   errors: Errors,
   path: Path,
@@ -40,7 +46,7 @@ function checkRemoved(
       errors.push(forbidden(path.child(list), `${of}resource ${list} cannot be removed`));
 }
 
-/** What is left of the resources when cpu and memory are taken away. */
+/** Returns the resources other than cpu and memory. */
 function others(list: Record<string, unknown> | undefined): object {
   const { cpu: _cpu, memory: _memory, ...rest } = list ?? {};
   return rest;
@@ -62,7 +68,7 @@ function whyNever(previous: PodInput): string | undefined {
   return previous.spec.os?.name === 'windows' ? 'windows pods cannot be resized' : undefined;
 }
 
-/** What all containers have together. */
+/** Validates changes to pod-level resources. */
 function checkWhole(
   errors: Errors,
   next: Input<IResourceRequirements> | undefined,
@@ -89,7 +95,7 @@ function checkInitContainer(errors: Errors, path: Path, next: Input<IContainer>,
   }
 }
 
-/** Whether each container is still in its place. */
+/** Whether the containers have the same names and order as before. */
 function areInPlace(
   errors: Errors,
   list: 'containers' | 'initContainers',
