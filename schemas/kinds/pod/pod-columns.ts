@@ -9,14 +9,14 @@ import type { Cell, Column } from '../kind.js';
 
 export const podColumns: readonly Column[] = [
   NAME_COLUMN,
-  column('Ready', 'Ready containers of all containers, sidecars included.'),
-  column('Status', 'What the containers of this pod are doing, in one word.'),
-  column('Restarts', 'How often containers of this pod were restarted, and when the last one was.'),
+  column('Ready', 'Ready containers out of all containers, including sidecars.'),
+  column('Status', 'The aggregate status of the containers in this pod.'),
+  column('Restarts', 'Number of container restarts, and the time since the last one.'),
   AGE_COLUMN,
   wideColumn('IP', 'Address of this pod; empty until it has one.'),
   wideColumn('Node', 'Node that this pod is bound to.'),
-  wideColumn('Nominated Node', 'Node where this pod waits for the place of pods that it preempts.'),
-  wideColumn('Readiness Gates', 'Readiness gates whose condition is true, of all readiness gates.'),
+  wideColumn('Nominated Node', 'Node on which this pod will run once the pods that it preempts have terminated.'),
+  wideColumn('Readiness Gates', 'Satisfied readiness gates out of all readiness gates.'),
 ];
 
 /** Accumulated while iterating over the container statuses. */
