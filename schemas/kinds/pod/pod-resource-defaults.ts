@@ -1,4 +1,4 @@
-/** Resource lists: their canonical form, and the defaults between limits and requests, containers and pod. */
+/** Canonicalizes resource lists, and derives default requests from limits and pod-level resources from containers. */
 import type { IPodSpec } from 'kubernetes-models/v1';
 import { addQuantities, canonicalQuantity, compareQuantities, milliOf, quantityOfMilli } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
@@ -10,14 +10,17 @@ export interface Requirements {
   requests?: ResourceList;
 }
 
-/** `0.5` → `500m`, `1024Mi` → `1Gi`, the number 1 → `"1"`, as Go prints what it has read; finer than a thousandth is rounded up. */
+/**
+ * Rewrites quantities as Go prints them: `0.5` → `500m`, `1024Mi` → `1Gi`, the number 1 → `"1"`. Fractions of a
+ * thousandth are rounded up.
+ */
 function canonicalizeList(list: ResourceList): void {
   for (const name in list) {
     const text = list[name]!;
     const canonical = canonicalQuantity(text);
-    if (canonical === undefined || canonical === text) continue; // What is no quantity is left for validation.
+    if (canonical === undefined || canonical === text) continue; // Validation reports invalid quantities.
     const last = canonical.charCodeAt(canonical.length - 1);
-    const tooFine = last === 110 || last === 117; // n, u
+    const tooFine = last === 110 || last === 117; // The suffixes n and u.
     list[name] = tooFine ? quantityOfMilli(milliOf(text)) : canonical;
   }
 }
@@ -28,7 +31,7 @@ export function canonicalizeResources(resources: object): void {
   if (requests) canonicalizeList(requests);
 }
 
-/** A limit without a request is a request too. */
+/** A missing request defaults to the limit. */
 export function defaultRequestsFromLimits(resources: object): void {
   const { limits } = resources as Requirements;
   if (!limits) return;
@@ -49,7 +52,10 @@ function raiseTo(total: ResourceList, list: ResourceList): void {
   }
 }
 
-/** What the containers need together: the sum of those that run together, or the greatest need during initialization (KEP-753). */
+/**
+ * Returns the containers' total: the sum over those that run together or, if larger, the peak during initialization
+ * (KEP-753).
+ */
 export function aggregateContainers(spec: Input<IPodSpec>, which: 'limits' | 'requests'): ResourceList {
   const total: ResourceList = {};
   const sidecars: ResourceList = {};
@@ -73,10 +79,10 @@ export function aggregateContainers(spec: Input<IPodSpec>, which: 'limits' | 're
 }
 
 export const isHugePages = (name: string) => name.startsWith('hugepages-');
-/** What `spec.resources` may name (KEP-2837). */
+/** The resources allowed in `spec.resources` (KEP-2837). */
 export const isPodLevelResource = (name: string) => name === 'cpu' || name === 'memory' || isHugePages(name);
 
-/** Pod-level requests default to what the containers need, else to the pod-level limits. */
+/** Pod-level requests default to the containers' total, or else to the pod-level limits. */
 export function defaultPodLevelResources(spec: Input<IPodSpec>): void {
   const resources = spec.resources as Requirements;
   if (!resources.limits && !resources.requests) return;
@@ -91,6 +97,6 @@ export function defaultPodLevelResources(spec: Input<IPodSpec>): void {
     if (isPodLevelResource(name) && !isHugePages(name)) requests[name] ??= need;
   }
   for (const [name, limit] of Object.entries(resources.limits)) if (isPodLevelResource(name)) requests[name] ??= limit;
-  // A spec that is complete may be shared and frozen: it is not written to.
+  // Write only if something was added, because a complete spec may be shared and frozen.
   if (Object.keys(requests).length > Object.keys(resources.requests ?? {}).length) resources.requests = requests;
 }

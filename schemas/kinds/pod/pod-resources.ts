@@ -1,4 +1,4 @@
-/** Rules of resource requests and limits, of containers and of the pod. */
+/** Validation of container-level and pod-level resource requests and limits. */
 import type { IPodSpec, IResourceClaim, IResourceRequirements } from 'kubernetes-models/v1';
 import { duplicate, forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label } from '../../meta/names.js';
@@ -113,7 +113,7 @@ function checkList(
 
 const isCommon = (name: string) => name === 'cpu' || name === 'memory' || name === 'ephemeral-storage';
 
-/** Nothing but ordinary resources in good order: nearly always, so it is asked first. */
+/** Fast path for the common case of valid cpu, memory and ephemeral-storage values only. */
 function isOrdinary({ limits, requests }: Requirements): boolean {
   for (const name in limits)
     if (!isCommon(name) || !isQuantity(limits[name]!) || milliOf(limits[name]!) < 0) return false;
@@ -205,7 +205,7 @@ function checkConsistency(errors: Errors, path: Path, spec: Input<IPodSpec>): vo
   });
 }
 
-/** `spec.resources` (KEP-2837): what the containers have together. */
+/** Validates the pod-level `spec.resources` (KEP-2837). */
 export function checkPodResources(
   errors: Errors,
   path: Path,

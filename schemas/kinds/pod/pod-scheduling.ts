@@ -1,4 +1,4 @@
-/** Rules of what decides where a pod may run: affinity, spread, tolerations, gates. */
+/** Validation of the scheduling fields: affinity, topology spread, tolerations and scheduling gates. */
 import type {
   IAffinity,
   INodeAffinity,
@@ -73,7 +73,7 @@ function checkNodeTerm(errors: Errors, path: Path, term: Input<INodeSelectorTerm
   });
 }
 
-/** Checks a selector of nodes: in pods where they may run, in volumes, claims and devices from where these can be used. */
+/** Validates a node selector of a pod, volume, claim or device. */
 export function checkNodeSelector(errors: Errors, path: Path, { nodeSelectorTerms = [] }: Input<INodeSelector>): void {
   const at = path.child('nodeSelectorTerms');
   if (nodeSelectorTerms.length === 0) errors.push(required(at, 'must have at least one node selector term'));
@@ -116,7 +116,8 @@ function checkMatchLabelKeys(errors: Errors, path: Path, term: Input<IPodAffinit
   const selected = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
   for (const { key } of labelSelector?.matchExpressions ?? []) {
     if (key === undefined) continue;
-    // Creation has put each of matchLabelKeys in once: a second time it was there before.
+    // On create, each of matchLabelKeys is added to the selector once. A second occurrence means that it was already
+    // there.
     const index = matchLabelKeys.indexOf(key);
     if (index >= 0 && selected.has(key)) {
       errors.push(invalid(path.index(index), key, 'exists in both matchLabelKeys and labelSelector'));

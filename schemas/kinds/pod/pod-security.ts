@@ -1,4 +1,4 @@
-/** Rules of the security contexts of pods and containers. */
+/** Validation of the security contexts of pods and containers. */
 import type {
   IAppArmorProfile,
   IPodSecurityContext,
@@ -157,7 +157,7 @@ export function checkSecurityContext(
   if (context.appArmorProfile) checkAppArmor(errors, path.child('appArmorProfile'), context.appArmorProfile);
 }
 
-/** A user namespace excludes the host's other namespaces. */
+/** A pod with its own user namespace cannot use the host's other namespaces. */
 export function checkHostUsers(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (spec.hostUsers !== false) return;
   const why = 'when `hostUsers` is false';

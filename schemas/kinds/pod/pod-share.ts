@@ -1,14 +1,16 @@
-/** What a pod gets of its machine as a whole, which its containers share: the kubelet's ResourceConfigForPod. Pure. */
+/**
+ * Computes the pod-level cgroup resources that a pod's containers share, like the kubelet's ResourceConfigForPod. Pure.
+ */
 import type { Container, Pod, PodSpec } from '../../meta/object.js';
 import { amountsOf, podLimits, podNeeds } from './pod-needs.js';
 import { qosClassOf } from './pod-qos.js';
 
 export interface PodShare {
-  /** Its request, by which it is served beside others when all want more than there is. */
+  /** The pod's CPU request, which sets its weight under contention. */
   readonly cpuMillis: number;
-  /** Undefined where nothing bounds it. */
+  /** Undefined if unlimited. */
   readonly cpuMillisMax: number | undefined;
-  /** Likewise. */
+  /** Undefined if unlimited. */
   readonly memoryBytesMax: number | undefined;
 }
 
@@ -16,7 +18,7 @@ type Limits = Readonly<Record<string, number>>;
 
 const limitsOf = ({ resources }: Container): Limits => amountsOf(resources?.limits);
 
-/** The limits of each container; an init container runs beside the sidecars before it, and counts with them. */
+/** Returns each container's limits. An init container's include those of the sidecars started before it. */
 function limitsByTurn({ containers, initContainers = [] }: PodSpec): readonly Limits[] {
   const sidecars = { cpu: 0, memory: 0 };
   const add = ({ cpu = 0, memory = 0 }: Limits) => ({ cpu: cpu + sidecars.cpu, memory: memory + sidecars.memory });
@@ -28,7 +30,7 @@ function limitsByTurn({ containers, initContainers = [] }: PodSpec): readonly Li
   return [...containers.map(limitsOf), ...init];
 }
 
-/** What one container may use without a bound, all may. */
+/** The pod is unlimited in a resource if any container is, unless it has a pod-level limit. */
 export function podShareOf(pod: Pod): PodShare {
   const { spec } = pod;
   if (qosClassOf(pod) === 'BestEffort') return { cpuMillis: 0, cpuMillisMax: undefined, memoryBytesMax: undefined };

@@ -1,4 +1,4 @@
-/** The status of a pod: how it begins, and what may be written to it. */
+/** A pod's initial status, and the rules for status updates. */
 import type { IContainer, IContainerStatus, IPodCondition, IPodSpec, IPodStatus } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -22,7 +22,7 @@ export function initialPodStatus(pod: PodInput): object {
   return { ...status, conditions: [gated] };
 }
 
-/** Conditions that the writer left without an observedGeneration keep the one they had. */
+/** A condition written without observedGeneration keeps its previous one. */
 function withGenerations(
   conditions: readonly Input<IPodCondition>[] | undefined,
   previous: readonly Input<IPodCondition>[] | undefined,
@@ -36,7 +36,7 @@ function withGenerations(
   });
 }
 
-/** In place on `next`: only the status, labels, annotations and finalizers are the writer's. */
+/** Resets in place on `next` everything except the status, labels, annotations and finalizers. */
 export function preparePodStatusUpdate(next: PodInput, previous: PodInput): void {
   next.spec = previous.spec;
   next.metadata.ownerReferences = previous.metadata.ownerReferences;
@@ -70,7 +70,7 @@ function checkConditions(errors: Errors, conditions: readonly Input<IPodConditio
   }
 }
 
-/** What has ended for good does not start again. */
+/** A terminated container that cannot be restarted must stay terminated. */
 function checkTransitions(
   errors: Errors,
   field: string,
@@ -91,7 +91,7 @@ function checkTransitions(
   });
 }
 
-/** The containers whose own policy lets them start again. */
+/** Returns the names of the containers whose own restart policy allows a restart. */
 function restartable(containers: readonly Input<IContainer>[] = []): (string | undefined)[] {
   return containers
     .filter((one) => (one.restartPolicy && one.restartPolicy !== 'Never') || one.restartPolicyRules?.length)
@@ -150,7 +150,7 @@ function checkStatusLists(
   checkTransitions(errors, 'ephemeralContainerStatuses', debug, debugBefore, 'Never', []);
 }
 
-/** Rules of a change through /status. */
+/** Validates an update through /status. */
 export function validatePodStatusUpdate(next: PodInput, previous: PodInput): FieldError[] {
   const errors: Errors = [];
   const { annotations } = next.metadata;

@@ -1,4 +1,4 @@
-/** v1 PodTemplate: a template that stands for itself. */
+/** v1 PodTemplate: a standalone pod template. */
 import type { IPodTemplate } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { formatLabels } from '../../meta/label-selector.js';

@@ -73,7 +73,7 @@ export const unsupportedFieldWarnings = (pod: unknown, template?: Path): string[
 
 const WORKLOAD = ['spec', 'template'];
 
-/** Where the built-in kinds have their pod. */
+/** The path of the pod or pod template in each built-in kind. */
 const POD_AT = new Map<string, readonly string[]>([
   ['v1/Pod', []],
   ['v1/PodTemplate', ['template']],
@@ -86,7 +86,7 @@ const POD_AT = new Map<string, readonly string[]>([
   ['batch/v1/CronJob', ['spec', 'jobTemplate', ...WORKLOAD]],
 ]);
 
-/** For any object as a client sent it. Defaulting removes these fields, so later warnings cannot name them. */
+/** Takes any object as the client sent it. Defaulting removes these fields, so later warnings cannot name them. */
 export function droppedFieldWarnings(object: unknown): string[] {
   const { apiVersion, kind } = isObject(object) ? object : {};
   const fields = typeof apiVersion === 'string' && typeof kind === 'string' && POD_AT.get(`${apiVersion}/${kind}`);

@@ -1,4 +1,4 @@
-/** What may change in a pod that exists: nearly nothing. */
+/** Validation of pod updates. Nearly all of a pod's spec is immutable. */
 import type { IContainer, INodeAffinity, IPodSchedulingGate, IPodSpec, IToleration } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { trimSpace } from '../../go/strings.js';
@@ -20,7 +20,7 @@ const UPDATABLE = [
   '`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)',
 ].join(',');
 
-/** False when the lists can't be compared further. */
+/** Returns false if the lists differ in length, which ends validation. */
 function checkContainerImages(
   errors: Errors,
   path: Path,
@@ -40,7 +40,7 @@ function checkContainerImages(
   return true;
 }
 
-/** May be set, and then only be lowered. False when nothing more is to be said. */
+/** The deadline can be set, and then only lowered. Returns false if validation should stop. */
 function checkDeadline(errors: Errors, next: number | undefined, previous: number | undefined): boolean {
   const at = SPEC.child('activeDeadlineSeconds');
   if (next === undefined) {
@@ -94,7 +94,7 @@ const withImagesOf = (
     return container.image === image ? container : { ...container, image };
   });
 
-/** `next` with the old values of what may change. */
+/** Returns `next` with its mutable fields reset to their previous values. */
 function masked(next: Input<IPodSpec>, previous: Input<IPodSpec>): Input<IPodSpec> {
   const spec = {
     ...next,
@@ -140,7 +140,7 @@ function checkTermsExtended(
   });
 }
 
-/** While a pod has scheduling gates, an update may narrow down where it can go. */
+/** While a pod has scheduling gates, an update may narrow its node selector and node affinity. */
 function maskGated(errors: Errors, spec: Input<IPodSpec>, previous: Input<IPodSpec>): void {
   const { nodeSelector = {} } = spec;
   for (const [key, value] of Object.entries(previous.nodeSelector ?? {})) {
@@ -157,7 +157,7 @@ function maskGated(errors: Errors, spec: Input<IPodSpec>, previous: Input<IPodSp
   spec.affinity = Object.keys(affinity).length > 0 || previous.affinity ? affinity : undefined;
 }
 
-/** Rules of a change through the main resource. */
+/** Validates an update through the main resource. */
 export function validatePodUpdate(next: PodInput, previous: PodInput): FieldError[] {
   const errors: FieldError[] = [];
   const { annotations } = next.metadata;

@@ -1,4 +1,4 @@
-/** Rules of a whole PodSpec, of Pods and of pod templates, in Kubernetes' order and words (pkg/apis/core/validation). */
+/** Validation of PodSpecs, Pods and pod templates, with Kubernetes' order and messages (pkg/apis/core/validation). */
 import type {
   IContainer,
   IPodReadinessGate,
@@ -59,7 +59,9 @@ function checkResourceClaims(
   return names;
 }
 
-/** On the host's network each container port is a host port; templates may leave that to the pod's defaults. */
+/**
+ * With hostNetwork, each hostPort must equal its containerPort. Templates may omit it, because pod defaulting sets it.
+ */
 function checkHostNetworkPorts(
   errors: Errors,
   path: Path,
@@ -108,7 +110,7 @@ function checkHostnameOverride(errors: Errors, path: Path, spec: Input<IPodSpec>
   pushInvalid(errors, at, name, dns1123Subdomain(name));
 }
 
-/** The rest of the spec, rare enough to be looked at only where it is set. */
+/** Validates the remaining, rarely used fields, if they are set. */
 function checkPlacementAndPriority(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (spec.tolerations) checkTolerations(errors, path.child('tolerations'), spec.tolerations);
   if (spec.hostAliases) checkHostAliases(errors, path.child('hostAliases'), spec.hostAliases);
@@ -142,7 +144,7 @@ function checkSpecMiddle(errors: Errors, path: Path, spec: Input<IPodSpec>, isPo
   checkHostUsers(errors, path, spec);
 }
 
-/** `podName` names a pod's ephemeral claims; undefined in templates. `isPod` is false for templates. */
+/** `podName` is used to name ephemeral volume claims. For templates, it is undefined and `isPod` is false. */
 function checkPodSpec(
   errors: Errors,
   path: Path,
@@ -172,7 +174,7 @@ function checkPodSpec(
   checkFileVolumes(errors, path, spec);
 }
 
-/** Tokens need an account. */
+/** A projected service account token requires serviceAccountName. */
 function checkTokenAccount(errors: Errors, volumes: readonly Input<IVolume>[]): void {
   volumes.forEach(({ projected }, v) => {
     projected?.sources?.forEach((source, s) => {
@@ -197,7 +199,7 @@ function checkImages(errors: Errors, path: Path, containers: readonly Input<ICon
   for (let i = 0; i < containers.length; i++) checkImageSpace(errors, path.index(i), containers[i]!);
 }
 
-/** A pod that has its defaults. */
+/** Defaults must have been applied. */
 export function validatePod(pod: PodInput): FieldError[] {
   const errors = validateObjectMeta(pod.metadata, RULES);
   const spec = pod.spec ?? {};
@@ -209,7 +211,7 @@ export function validatePod(pod: PodInput): FieldError[] {
   return errors;
 }
 
-/** What holds only at the creation of a pod. */
+/** The rules that apply only when a pod is created. */
 export function validatePodCreate(pod: PodInput): FieldError[] {
   const errors: FieldError[] = [];
   if (pod.spec.ephemeralContainers?.length) {
@@ -221,7 +223,9 @@ export function validatePodCreate(pod: PodInput): FieldError[] {
   return errors;
 }
 
-/** Checks the template of a workload whose pods run for ever. `kind` is the name of the workload in Kubernetes' message. */
+/**
+ * Validates the template of a workload with long-running pods. `kind` is the workload's name in Kubernetes' message.
+ */
 export function checkLastingTemplate(
   errors: Errors,
   path: Path,
@@ -232,7 +236,7 @@ export function checkLastingTemplate(
   checkLasting(errors, path, template, kind);
 }
 
-/** That the template's pods run for ever. */
+/** Checks that the template's pods always restart and have no deadline. */
 export function checkLasting(errors: Errors, path: Path, template: Input<IPodTemplateSpec>, kind: string): void {
   const { restartPolicy, activeDeadlineSeconds } = template.spec ?? {};
   const spec = path.child('spec');
@@ -245,7 +249,7 @@ export function checkLasting(errors: Errors, path: Path, template: Input<IPodTem
   }
 }
 
-/** Checks any template that pods are made from. */
+/** Validates any pod template. */
 export function checkPodTemplate(errors: Errors, path: Path, template: Input<IPodTemplateSpec>): void {
   const { labels, annotations } = template.metadata ?? {};
   const spec = template.spec ?? {};

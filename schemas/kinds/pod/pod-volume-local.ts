@@ -1,4 +1,4 @@
-/** Rules of the volumes that a node makes by itself, from its own disk and from objects of the cluster. */
+/** Validation of the volume types that a node provides from its own disk or from API objects. */
 import type {
   IConfigMapVolumeSource,
   IDownwardAPIVolumeFile,

@@ -1,4 +1,4 @@
-/** Rules of projected volumes and of ephemeral claims. */
+/** Validation of projected volumes and generic ephemeral volumes. */
 import type {
   IClusterTrustBundleProjection,
   IConfigMapProjection,
@@ -111,7 +111,7 @@ export function checkProjected(errors: Errors, path: Path, projected: Input<IPro
   }
 }
 
-/** A claim that lives as long as the pod. */
+/** Validates a generic ephemeral volume, whose claim has the lifetime of the pod. */
 export function checkEphemeral(
   errors: Errors,
   path: Path,

@@ -1,4 +1,7 @@
-/** Rules of the volumes that live on storage systems. Most are remains of in-tree drivers that templates may still name. */
+/**
+ * Validation of volumes on external storage systems. Most are legacy in-tree drivers that templates can still
+ * reference.
+ */
 import type {
   IAWSElasticBlockStoreVolumeSource,
   IAzureDiskVolumeSource,
