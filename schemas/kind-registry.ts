@@ -154,10 +154,10 @@ export const kinds: readonly KindDefinition[] = [
   podMetrics,
 ];
 
-/** Troupe's own: stored like the others, but no client sees them. */
+/** Troupe's internal kinds. They are stored like the others but not served to clients. */
 export const hiddenKinds: readonly KindDefinition[] = [nodePort];
 
-/** Those that have objects of their own: one for each type of the store. */
+/** The kinds that store their own objects: one per store type. */
 export const storedKinds: readonly KindDefinition[] = [
   ...kinds.filter((kind) => kind.stored && !kind.conversion),
   ...hiddenKinds,
@@ -172,7 +172,7 @@ export function kindByType(type: string): KindDefinition | undefined {
   return byType.get(type);
 }
 
-/** By the plural of a URL. */
+/** Looks up a kind by the plural in its URL. */
 export function kindByResource(group: string, version: string, plural: string): KindDefinition | undefined {
   return byResource.get(`${group}/${version}/${plural}`);
 }
@@ -189,7 +189,7 @@ function groupVersionOf(apiVersion: string): GroupVersion {
     : { group: apiVersion.slice(0, slash), version: apiVersion.slice(slash + 1) };
 }
 
-/** The kind that an object says it is. */
+/** Looks up the kind from an object's apiVersion and kind fields. */
 export function kindOfObject(object: { apiVersion?: unknown; kind?: unknown }): KindDefinition | undefined {
   const { apiVersion, kind } = object;
   if (typeof apiVersion !== 'string' || typeof kind !== 'string') return undefined;
@@ -201,7 +201,7 @@ const versions = [
   ...new Map(kinds.map((kind) => [apiVersionOf(kind), { group: kind.group, version: kind.version }])).values(),
 ];
 
-/** Each once, in discovery's order. */
+/** Returns each group version once, in discovery order. */
 export function groupVersions(): readonly GroupVersion[] {
   return versions;
 }

@@ -1,9 +1,9 @@
-/** Rules for references to objects of any kind. */
+/** Validation of references to objects of any kind. */
 import type { FieldError } from '../errors.js';
 import { pushInvalid, required } from '../meta/field-errors.js';
 import { dns1123Subdomain } from '../meta/names.js';
 
-/** What can stand between two slashes of a URL. */
+/** A valid URL path segment. */
 export function pathSegment(name: string): readonly string[] {
   if (name === '.' || name === '..') return [`may not be '${name}'`];
   return ['/', '%'].filter((text) => name.includes(text)).map((text) => `may not contain '${text}'`);

@@ -1,4 +1,4 @@
-/** Names of resources: what a container may ask for, a LimitRange may limit and a ResourceQuota may count. */
+/** The resource names that containers can request, LimitRanges can limit and ResourceQuotas can count. */
 import { invalid, pushInvalid } from '../meta/field-errors.js';
 import { qualifiedName } from '../meta/names.js';
 import type { Errors } from './pod/pod-field-rules.js';
@@ -30,19 +30,19 @@ const QUOTA_RESOURCES: readonly string[] = [
   'limits.ephemeral-storage',
 ];
 
-/** Kubernetes' own: without a domain, or in kubernetes.io. */
+/** A Kubernetes resource: its name has no domain, or is in kubernetes.io. */
 export const isNativeResource = (name: string) => !name.includes('/') || name.includes('kubernetes.io/');
 
-/** A whole-number resource of somebody's device plug-in. */
+/** A third-party resource with integer quantities, such as one from a device plugin. */
 export function isExtendedResource(name: string): boolean {
   if (isNativeResource(name) || name.startsWith('requests.')) return false;
   return qualifiedName(`requests.${name}`).length === 0;
 }
 
 export const isOvercommittable = (name: string) => isNativeResource(name) && !isHugePages(name);
-/** Never a fraction. */
+/** Whether quantities must be integers. */
 export const isWholeResource = (name: string) => COUNTS.includes(name) || isExtendedResource(name);
-/** What a quota knows without a domain. */
+/** Whether the name is a standard quota resource, which needs no domain. */
 export const isQuotaResource = (name: string) =>
   QUOTA_RESOURCES.includes(name) || isHugePages(name) || name.startsWith('requests.hugepages-');
 

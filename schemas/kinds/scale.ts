@@ -22,7 +22,7 @@ export const scaleSubresource: Subresource = {
   verbs: ['get', 'patch', 'update'],
 };
 
-/** How `kubectl get --subresource=scale` shows one. */
+/** The table format for `kubectl get --subresource=scale`. */
 export const scaleView: Pick<KindDefinition, 'columns' | 'cells'> = {
   columns: [
     NAME_COLUMN,
@@ -42,7 +42,7 @@ export function scaleMetadata({ name, namespace, uid, resourceVersion, creationT
   return { name, ...(namespace ? { namespace } : {}), uid, resourceVersion, creationTimestamp };
 }
 
-/** ReplicationControllers select by labels alone. */
+/** A ReplicationController's selector is a plain label map. */
 function selectorOf({ kind, spec }: KubeObject): LabelSelector | undefined {
   return kind === 'ReplicationController' ? { matchLabels: spec.selector } : spec.selector;
 }
@@ -55,12 +55,15 @@ export function scaleOf(workload: KubeObject): KubeObject {
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
     metadata: scaleMetadata(workload.metadata),
-    spec: replicas > 0 ? { replicas } : {}, // As Go prints it: zero is left out.
+    spec: replicas > 0 ? { replicas } : {}, // Go omits a zero.
     status: { replicas: workload['status']?.replicas ?? 0, ...(selector ? { selector } : {}) },
   };
 }
 
-/** The workload with the Scale's replicas, sharing all else; itself when they are the same. Throws InvalidError. */
+/**
+ * Returns the workload with the Scale's replicas, sharing all other fields; the same workload if they are unchanged.
+ * Throws InvalidError.
+ */
 export function applyScale(workload: KubeObject, scale: Scale): KubeObject {
   const replicas: number = scale['spec']?.replicas ?? 0;
   if (replicas < 0) {

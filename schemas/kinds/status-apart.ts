@@ -1,6 +1,6 @@
-/** Kinds with a status subresource: who writes which part. */
+/** The update rules for kinds with a status subresource. */
 
-/** The object itself is written without its status, and the status without the spec. */
+/** An update of the main resource ignores the status, and an update of /status ignores the spec. */
 export const STATUS_APART = {
   prepareForUpdate: <T extends { status?: unknown }>(next: T, previous: T): void => {
     next.status = previous.status;

@@ -1,4 +1,4 @@
-/** How a volume may be mounted: of PersistentVolumes and of the claims to them. */
+/** The access modes of PersistentVolumes and PersistentVolumeClaims. */
 import { forbidden, notSupported } from '../../meta/field-errors.js';
 import type { Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';

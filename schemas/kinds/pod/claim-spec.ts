@@ -1,4 +1,7 @@
-/** The spec of a claim to a volume: of PersistentVolumeClaims, of a StatefulSet's templates, of a pod's ephemeral volumes. */
+/**
+ * Defaults and validation of a PersistentVolumeClaimSpec: in a claim, a StatefulSet's claim template, or a pod's
+ * ephemeral volume.
+ */
 import type { IPersistentVolumeClaimSpec, ITypedObjectReference } from 'kubernetes-models/v1';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector } from '../../meta/label-selector.js';
@@ -11,17 +14,17 @@ import { checkRequired, type Errors, NOT_POSITIVE } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 import { canonicalizeResources } from './pod-resource-defaults.js';
 
-/** `Filesystem` or `Block`; of volumes too. */
+/** The volume modes of claims and volumes. */
 export const VOLUME_MODES: readonly string[] = ['Block', 'Filesystem'];
 
-/** Where the class stood before it had a field. */
+/** The annotation that predates `spec.storageClassName`. */
 export const STORAGE_CLASS_ANNOTATION = 'volume.beta.kubernetes.io/storage-class';
 
 /** The name of the storage class of a volume or a claim; '' if it has none. */
 export const storageClassOf = ({ metadata, spec }: HasMetadata & { spec?: { storageClassName?: string } }): string =>
   metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? spec?.storageClassName ?? '';
 
-/** Also where that is "", which asks for a volume without a class. */
+/** Whether the claim specifies a class. That includes "", which requests a volume without a class. */
 export const namesClass = ({ metadata, spec }: PersistentVolumeClaim): boolean =>
   spec.storageClassName !== undefined || metadata.annotations?.[STORAGE_CLASS_ANNOTATION] !== undefined;
 
@@ -37,7 +40,7 @@ function checkSize(errors: Errors, path: Path, size: string | number | undefined
   }
 }
 
-/** The name of a class of storage or of volume attributes; absent and empty are fine. */
+/** Validates the name of a StorageClass or VolumeAttributesClass, which may be absent or empty. */
 export function checkClassName(errors: Errors, path: Path, field: string, name: string | undefined): void {
   if (name) pushInvalid(errors, path.child(field), name, dns1123Subdomain(name));
 }
@@ -56,7 +59,7 @@ function checkSource(
   if (namespace) pushInvalid(errors, path.child('namespace'), namespace, dns1123Label(namespace));
 }
 
-/** The same source has an old and a new name; only the new one reaches other namespaces. */
+/** `dataSource` and `dataSourceRef` must match. Only the latter can refer to another namespace. */
 function checkSources(
   errors: Errors,
   path: Path,
@@ -71,7 +74,7 @@ function checkSources(
     dataSource.apiGroup === dataSourceRef.apiGroup &&
     (dataSource.kind ?? '') === (dataSourceRef.kind ?? '') &&
     (dataSource.name ?? '') === (dataSourceRef.name ?? '');
-  const shown = {}; // Kubernetes means to show the source, and prints something that has no public fields.
+  const shown = {}; // Kubernetes intends to print the source, but prints a value without exported fields.
   if (namespace) errors.push(invalid(path, shown, 'may not be specified when dataSourceRef.namespace is specified'));
   else if (!isSame) errors.push(invalid(path, shown, 'must match dataSourceRef'));
 }
@@ -91,7 +94,7 @@ export function checkClaimSpec(errors: Errors, path: Path, spec: Input<IPersiste
   checkClassName(errors, path, 'volumeAttributesClassName', spec.volumeAttributesClassName);
 }
 
-/** Sizes of less than a byte. */
+/** Warns about sizes with fractional bytes. */
 export function claimSpecWarnings(path: Path, { resources = {} }: Input<IPersistentVolumeClaimSpec>): string[] {
   const warnings: string[] = [];
   for (const which of ['requests', 'limits'] as const) {

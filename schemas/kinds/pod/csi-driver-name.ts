@@ -1,4 +1,4 @@
-/** Names of drivers of the Container Storage Interface. */
+/** Validates the names of Container Storage Interface drivers. */
 import { pushInvalid, required, tooLong } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Errors } from './pod-field-rules.js';

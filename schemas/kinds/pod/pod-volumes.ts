@@ -1,4 +1,4 @@
-/** Rules of a pod's volumes. */
+/** Validation of a pod's volumes. */
 import type { IVolume } from 'kubernetes-models/v1';
 import { duplicate, forbidden, invalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
@@ -13,7 +13,7 @@ type Sources = Required<Omit<Input<IVolume>, 'name'>>;
 type SourceField = keyof Sources;
 type SourceRule<Source> = (errors: Errors, path: Path, source: Source, isPod: boolean) => void;
 
-/** In the order in which Kubernetes looks at them. */
+/** In the order in which Kubernetes checks them. */
 const RULES: { readonly [Field in SourceField]: SourceRule<Sources[Field]> } = {
   emptyDir: local.checkEmptyDir,
   hostPath: local.checkHostPath,
@@ -48,13 +48,13 @@ const RULES: { readonly [Field in SourceField]: SourceRule<Sources[Field]> } = {
 };
 const ORDER = new Map(Object.keys(RULES).map((field, i) => [field, i]));
 const isSourceField = (field: string): field is SourceField => ORDER.has(field);
-/** Where Kubernetes' error path is not the field's own name. */
+/** Sources for which Kubernetes' error path differs from the field's name. */
 const SPELLINGS: Record<string, string> = { gcePersistentDisk: 'persistentDisk' };
-/** The same where a field is one too many. */
+/** The same, for the error about more than one volume type. */
 const REFUSED_AS: Record<string, string> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
 const ONE_TYPE = 'may not specify more than 1 volume type';
 
-/** The only source that is set; undefined when there are none or several. */
+/** Returns the source if exactly one is set, otherwise undefined. */
 function onlySourceOf(volume: Input<IVolume>): SourceField | undefined {
   let only: SourceField | undefined;
   for (const field in volume) {

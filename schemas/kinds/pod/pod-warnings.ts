@@ -1,4 +1,4 @@
-/** Warnings about pods and templates that are legal but hardly meant. */
+/** Warnings about pod and template settings that are valid but probably unintended. */
 import type {
   IContainer,
   IContainerPort,
@@ -40,7 +40,7 @@ function warnEnv(warnings: string[], path: Path, env: readonly Input<IEnvVar>[])
     const { name, value } = env[i]!;
     for (let j = i - 1; j >= 0; j--) {
       if (env[j]!.name !== name) continue;
-      if (value?.includes(`$(${name})`)) break; // It builds on the one before.
+      if (value?.includes(`$(${name})`)) break; // The value refers to the earlier definition.
       const text = `hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`;
       warnings.push(`${path.child('env').index(i)}: ${text}`);
       break;

@@ -1,4 +1,4 @@
-/** What `spec.os` and windowsOptions allow and forbid. Troupe's nodes run Linux, but templates may say otherwise. */
+/** Validation of `spec.os` and windowsOptions. Troupe's nodes run Linux, but templates can specify Windows. */
 import type { IContainer, IPodSpec, IWindowsSecurityContextOptions } from 'kubernetes-models/v1';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
@@ -9,7 +9,7 @@ import type { Path } from './pod-path.js';
 const GMSA_SPEC_BYTES_MAX = 64 * 1024;
 const CONTAINER_LISTS = ['initContainers', 'containers', 'ephemeralContainers'] as const;
 
-/** All containers of any sort with their paths, init containers first. */
+/** Visits the init, regular and ephemeral containers, in that order, with their paths. */
 export function eachContainer(
   spec: Input<IPodSpec>,
   path: Path,
@@ -59,14 +59,14 @@ interface HasSecurityContext {
 
 const namesWindows = (holder: HasSecurityContext) => holder.securityContext?.windowsOptions !== undefined;
 
-/** Whether anything of the pod speaks of Windows. */
+/** Whether the pod or any of its containers has windowsOptions. */
 function mentionsWindows(spec: Input<IPodSpec>): boolean {
   if (namesWindows(spec)) return true;
   for (const list of CONTAINER_LISTS) if (spec[list]?.some(namesWindows)) return true;
   return false;
 }
 
-/** Host-process containers: all or none, and on the host's network. */
+/** Either all containers or none must be HostProcess containers, and they require hostNetwork. */
 export function checkHostProcess(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (!mentionsWindows(spec)) return;
   const ofPod: boolean | undefined = spec.securityContext?.windowsOptions?.hostProcess;

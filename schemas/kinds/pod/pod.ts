@@ -1,4 +1,4 @@
-/** Pods: what Troupe knows about them, in one place. The rules are in the files beside this one. */
+/** The kind definition of Pods. Its rules are in the other files of this directory. */
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { defineKind, STATUS_VERBS } from '../define-kind.js';
 import type { PodInput } from '../input.js';
@@ -28,7 +28,7 @@ const subresources: readonly Subresource[] = [
   { name: 'status', kind: 'Pod', verbs: STATUS_VERBS },
 ];
 
-/** Unbound and ended pods go at once; a negative period counts as 1. */
+/** Unbound and terminated pods are deleted immediately. A negative grace period counts as 1. */
 function graceSecondsOf({ spec, status }: PodInput): number {
   if (!spec?.nodeName || isTerminalPhase(status?.phase)) return 0;
   const seconds = spec.terminationGracePeriodSeconds ?? 0;
@@ -62,7 +62,8 @@ export const pod = defineKind<PodInput>({
   applyDefaults: defaultPod,
   prepareForCreate(object) {
     object.spec ??= {};
-    if (object.spec.resources) defaultPod(object); // The QoS class rests on them, whether they were set before or not.
+    // The QoS class depends on the pod-level defaults, which may not have been applied yet.
+    if (object.spec.resources) defaultPod(object);
     object.status = initialPodStatus(object);
     applyMatchLabelKeys(object);
   },

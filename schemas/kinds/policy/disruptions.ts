@@ -1,4 +1,7 @@
-/** What disruption budgets allow: https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/. Pure. */
+/**
+ * Determines whether PodDisruptionBudgets allow an eviction. Pure. See
+ * https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/.
+ */
 import { ForbiddenError, StatusError, TooManyRequestsError } from '../../errors.js';
 import { conditionOf, setCondition } from '../../meta/conditions.js';
 import { compileSelector, type LabelSelector } from '../../meta/label-selector.js';
@@ -6,7 +9,7 @@ import type { Condition, Pod, PodDisruptionBudget } from '../../meta/object.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { formatTime } from '../../meta/time.js';
 
-/** As stored; the counts are always there once its controller has seen the budget. */
+/** A budget's status. The counts are always present once the controller has processed the budget. */
 export interface BudgetStatus {
   readonly conditions?: readonly Condition[];
   readonly currentHealthy: number;
@@ -24,7 +27,7 @@ export const statusOf = ({ status }: PodDisruptionBudget): BudgetStatus =>
 
 export const BUDGETS = 'poddisruptionbudgets.policy';
 export const DISRUPTION_ALLOWED = 'DisruptionAllowed';
-/** Why the condition is False when the status could not be worked out. */
+/** The condition's reason when the controller failed to compute the status. */
 export const SYNC_FAILED = 'SyncFailed';
 
 const DISRUPTED_PODS_MAX = 2000;
@@ -33,7 +36,7 @@ const MORE_THAN_ONE =
   'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.';
 const UNSEEN_RETRY_SECONDS = 10;
 
-/** Absent selectors cover no pod, empty ones all of the namespace. */
+/** An absent selector matches no pod, and an empty one matches all pods in the namespace. */
 export function covers(
   { metadata, spec }: PodDisruptionBudget,
   namespace: string | undefined,
@@ -42,7 +45,7 @@ export function covers(
   return metadata.namespace === namespace && compileSelector(spec?.selector as LabelSelector | undefined)(labels);
 }
 
-/** The one budget that covers a pod. Throws StatusError (500) where there are several. */
+/** Returns the budget that covers a pod, if any. Throws StatusError (500) if several do. */
 export function budgetOf(pod: Pod, budgets: Iterable<PodDisruptionBudget>): PodDisruptionBudget | undefined {
   let found: PodDisruptionBudget | undefined;
   for (const budget of budgets) {
@@ -53,19 +56,19 @@ export function budgetOf(pod: Pod, budgets: Iterable<PodDisruptionBudget>): PodD
   return found;
 }
 
-/** Pods whose going disrupts nothing. */
+/** Whether the pod can be evicted without checking a budget. */
 export function needsNoBudget(pod: Pod): boolean {
   return isEnding(pod) || (pod.status?.phase ?? 'Pending') === 'Pending';
 }
 
-/** Over, or on its way: nothing that it does from now on matters to a budget. */
+/** Whether the pod has finished or is being deleted, so that it no longer affects a budget. */
 export const isEnding = ({ metadata, status }: Pod): boolean =>
   metadata.deletionTimestamp !== undefined || isTerminalPhase(status?.phase);
 
 const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true;
 
-/** A pod that isn't ready takes nothing from a budget which allows that. */
+/** Whether the pod is not ready and the budget's policy allows evicting it without consuming a disruption. */
 export function isFreeOf(budget: PodDisruptionBudget, pod: Pod): boolean {
   if (isReady(pod)) return false;
   if (budget.spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true;
@@ -76,7 +79,7 @@ export function isFreeOf(budget: PodDisruptionBudget, pod: Pod): boolean {
 const refusal = (seconds: number, message: string) =>
   new TooManyRequestsError(NOW_NOT, seconds, [{ reason: 'DisruptionBudget', message }]);
 
-/** The budget's controller has not caught up, or the pod was seen to change: try again. */
+/** The client should retry, because the budget's controller has not caught up or the pod has changed. */
 function stillProcessed(name: string): TooManyRequestsError {
   const message = `The disruption budget ${name} is still being processed by the server.`;
   return refusal(UNSEEN_RETRY_SECONDS, message);
@@ -90,7 +93,7 @@ function whyNone(name: string, { conditions, desiredHealthy, currentHealthy }: B
   return `The disruption budget ${name} needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`;
 }
 
-/** The budget's status once this pod has been taken from it. Throws TooManyRequestsError and ForbiddenError. */
+/** Returns the budget's status with this pod's disruption recorded. Throws TooManyRequestsError or ForbiddenError. */
 export function withDisruption(budget: PodDisruptionBudget, pod: string, nowMs: number): BudgetStatus {
   const { metadata } = budget;
   const status = statusOf(budget);
@@ -111,7 +114,7 @@ export function withDisruption(budget: PodDisruptionBudget, pod: string, nowMs: 
   return allowed === 1 ? withAllowedCondition(next, nowMs) : next;
 }
 
-/** The condition DisruptionAllowed as the counts say. */
+/** Sets the DisruptionAllowed condition from the counts. */
 export function withAllowedCondition(status: BudgetStatus, nowMs: number): BudgetStatus {
   const isAllowed = status.disruptionsAllowed > 0;
   const condition: Condition = {

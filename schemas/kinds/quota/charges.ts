@@ -1,6 +1,7 @@
 /**
- * Writes are charged to a quota before they happen, one after another, so that together they can't exceed it. The quota remembers each charge until its controller has
- * seen what came of the write: a count of what is stored would forget it otherwise.
+ * Writes are charged to a quota serially and before they happen, so that together they cannot exceed it. The quota
+ * records each charge until its controller has observed the write's outcome; otherwise a recount of the stored objects
+ * would lose it.
  */
 import { quota as limits } from '../../limits.js';
 import type { QuotaAccounting, Charge, QuotaUsage } from '../../messages/quota-accounting.js';
@@ -15,11 +16,11 @@ const ANNOTATION = 'quota.troupe.dev/charges';
 interface Pending {
   readonly atMs: number;
   readonly amounts: Amounts;
-  /** The write has happened: whoever counts from now on sees it. */
+  /** The write has been committed, so any later recount includes it. */
   readonly isWritten?: true;
 }
 
-/** By id, the oldest first. What somebody else has written there doesn't count. */
+/** Returns the pending charges by id, oldest first. Invalid annotation contents are ignored. */
 export function chargesOf({ metadata }: KubeObject): Map<string, Pending> {
   const text = metadata.annotations?.[ANNOTATION];
   if (text === undefined) return new Map();
@@ -35,7 +36,7 @@ const isPending = (one: Partial<Pending> | null): boolean =>
 
 const usedOf = ({ status }: ResourceQuota): Amounts => (status?.['used'] ?? {}) as Amounts;
 
-/** In Kubernetes' words; undefined where there is room. */
+/** Returns Kubernetes' message if the charge would exceed the quota, otherwise undefined. */
 export function whyRefused(quota: ResourceQuota, charge: Pick<Charge, 'type' | 'amounts'>): string | undefined {
   return whyOver(quota.metadata.name, limitedBy(quota) ?? {}, usedOf(quota), charge);
 }
@@ -61,7 +62,7 @@ function whyOver(
     : undefined;
 }
 
-/** The quota after a message; itself where that changes nothing. */
+/** Returns the quota with an accounting message applied; the same quota if nothing changes. */
 export function accounted(quota: ResourceQuota, message: QuotaAccounting, nowMs: number): ResourceQuota {
   const pending = chargesOf(quota);
   let hard = limitedBy(quota);
@@ -99,7 +100,8 @@ function forget(pending: Map<string, Pending>, { seen }: QuotaUsage, nowMs: numb
   for (const id of seen) pending.delete(id);
   for (const [id, charge] of pending) {
     if (charge.atMs + limits.chargeMs <= nowMs) pending.delete(id);
-    // The clock of the host that took it was ahead. Its time counts from now on, or it would hold its room for as long.
+    // The clock of the host that recorded the charge was ahead. Restart the charge's timeout from now, or it would hold
+    // quota for that much longer.
     else if (charge.atMs > nowMs) pending.set(id, { ...charge, atMs: nowMs });
   }
 }
@@ -110,7 +112,7 @@ function withPending({ used }: QuotaUsage, pending: ReadonlyMap<string, Pending>
   return Object.fromEntries(Object.keys(used).map((name) => [name, sum(name)]));
 }
 
-/** Of too many, the oldest are most likely stored and counted already. */
+/** Drops the oldest charges if there are too many. They are the most likely to be stored and counted already. */
 function withCharges(metadata: KubeObject['metadata'], pending: ReadonlyMap<string, Pending>): KubeObject['metadata'] {
   const { [ANNOTATION]: _, ...others } = metadata.annotations ?? {};
   const kept = [...pending].slice(-limits.chargesMax);

@@ -1,4 +1,4 @@
-/** What claims of devices take of quotas: the most that they may get of each class. */
+/** The quota usage of ResourceClaims: the maximum number of devices of each class that a claim can be allocated. */
 import type { IDeviceSubRequest, IExactDeviceRequest } from 'kubernetes-models/resource.k8s.io/v1';
 import { CLAIM_ITEMS_MAX } from '../devices/device-claim.js';
 import type { ResourceClaim } from '../devices/resource-claim.js';
@@ -12,7 +12,10 @@ type Wish = Pick<IExactDeviceRequest | IDeviceSubRequest, 'deviceClassName' | 'a
 
 const countOf = ({ allocationMode, count = 1 }: Wish): number => (allocationMode === 'All' ? CLAIM_ITEMS_MAX : count);
 
-/** By name of the resource. Of alternatives only one comes true, so the largest of each class counts. */
+/**
+ * Returns device counts by resource name. Only one of a request's alternatives is allocated, so the largest count per
+ * class applies.
+ */
 function devicesOf({ spec }: ResourceClaim): Map<string, number> {
   const total = new Map<string, number>();
   for (const { exactly, firstAvailable = [] } of spec?.devices?.requests ?? []) {

@@ -1,4 +1,4 @@
-/** What an object takes of the quotas of its namespace, by its type. */
+/** Computes an object's quota usage, by its type. */
 import type { KubeObject, OwnershipInfo } from '../../meta/object.js';
 import { DEVICE_CLAIMS, usageOfDeviceClaim } from './device-usage.js';
 import { usageOfPod } from './pod-usage.js';
@@ -12,7 +12,7 @@ const measures: Readonly<Record<string, (object: KubeObject) => Usage>> = {
   [DEVICE_CLAIMS]: usageOfDeviceClaim,
 };
 
-/** Types whose objects take more than their number. Of others nothing but that is known. */
+/** Types whose objects consume more than an object count. All other types are only counted. */
 export const measuredTypes: readonly string[] = Object.keys(measures);
 
 const UNCOUNTED = ['events', 'events.events.k8s.io'];
@@ -22,7 +22,7 @@ export const isUncounted = (type: string): boolean => UNCOUNTED.includes(type);
 export const usageOf = (type: string, object: KubeObject): Usage =>
   (measures[type] ?? (({ metadata }) => counted(type)(metadata)))(object);
 
-/** For objects of which quotas know only how many there are. */
+/** Returns a usage function for types that quotas only count. */
 export function counted(type: string): (about: Pick<OwnershipInfo, 'namespace' | 'uid'>) => Usage {
   const stored = { [type]: '1', [`count/${type}`]: '1' };
   return ({ namespace = '', uid }) => ({

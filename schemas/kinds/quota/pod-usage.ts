@@ -1,4 +1,4 @@
-/** What pods take of quotas: https://kubernetes.io/docs/concepts/policy/resource-quotas/. */
+/** The quota usage of pods. See https://kubernetes.io/docs/concepts/policy/resource-quotas/. */
 import { isHugePages } from '../pod/pod-resource-defaults.js';
 import { qosClassOf } from '../pod/pod-qos.js';
 import type { Labels } from '../../meta/label-selector.js';
@@ -28,7 +28,10 @@ function raise(total: Sum, least: Amounts): void {
 const listOf = (holder: { resources?: object } | undefined, which: Which): Amounts | undefined =>
   (holder?.resources as Partial<Record<Which, Amounts>> | undefined)?.[which];
 
-/** What a container has, or is to have: while its pod is resized, its node may still give what nobody asks for any more. What a node can't ever give isn't counted. */
+/**
+ * Returns a function for the larger of a container's desired and actual resources, because during a resize the node may
+ * still provide the old amount. An infeasible resize is not counted.
+ */
 function heldOf({ status }: Pod, which: Which): (container: Container) => Amounts | undefined {
   const all = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
   const statuses = new Map(all.flatMap((one) => (one.resources ? [[one.name, one]] : [])));
@@ -45,7 +48,10 @@ function heldOf({ status }: Pod, which: Which): (container: Container) => Amount
   };
 }
 
-/** What all containers take together, or, where that is more, an init container beside the sidecars before it. */
+/**
+ * Returns the sum over containers and sidecars or, if larger, the peak of any init container plus the sidecars started
+ * before it.
+ */
 function totalOf(pod: Pod, which: Which): Sum {
   const { spec } = pod;
   const held = heldOf(pod, which);
@@ -61,7 +67,7 @@ function totalOf(pod: Pod, which: Which): Sum {
   raise(total, peak);
   Object.assign(total, listOf(spec, which));
   const overhead = Object.entries((spec.overhead ?? {}) as Amounts);
-  // Without a limit there is none to add to, and a limit of 0 is none.
+  // Overhead is added to a limit only if the limit is set and not zero.
   const added = overhead.filter(([name]) => which === 'requests' || compareQuantities(total[name] ?? 0, 0) > 0);
   return sumOf([total, Object.fromEntries(added)]);
 }
@@ -77,7 +83,7 @@ function amountsOf(pod: Pod): Amounts {
   return amounts;
 }
 
-/** Whether the pod wants to be near to pods of other namespaces, or far from them. */
+/** Whether the pod's affinity or anti-affinity refers to other namespaces. */
 function looksBeyond({ affinity }: PodSpec): boolean {
   const rules = [affinity?.podAffinity, affinity?.podAntiAffinity];
   const terms = rules.flatMap((rule) => [
@@ -97,7 +103,10 @@ function scopesOf(pod: Pod): Labels {
   };
 }
 
-/** A pod that should be gone long since takes nothing more: its node may be lost. */
+/**
+ * Returns when the pod stops consuming quota. A pod that is stuck past its deletion grace period no longer counts,
+ * because its node may be lost.
+ */
 function endOf({ metadata, status }: Pod): number {
   if (isTerminalPhase(status?.phase)) return 0;
   const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;

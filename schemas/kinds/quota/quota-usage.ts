@@ -1,4 +1,4 @@
-/** Which objects a quota counts, and what they add up to. Pure. */
+/** Determines which objects a quota counts, and sums their usage. Pure. */
 import type { IResourceQuota } from 'kubernetes-models/v1';
 import { isQuotaResource } from '../resource-names.js';
 import type { KubeObject } from '../../meta/object.js';
@@ -8,11 +8,11 @@ import { type Amounts, isInScopes, type ScopeRequirement, type Usage } from './u
 
 export type ResourceQuota = Pick<IResourceQuota, 'spec' | 'status'> & KubeObject;
 
-/** Counted by these names before there was `count/…`. */
+/** Object counts whose names predate `count/…`. */
 const PLAIN = ['configmaps', 'resourcequotas', 'replicationcontrollers', 'secrets'];
 const CLAIMS = 'persistentvolumeclaims';
 
-/** The type whose objects take of a resource. Undefined for what can't be counted. */
+/** Returns the type whose objects consume a quota resource, or undefined if the resource cannot be counted. */
 export function typeOfResource(name: string): string | undefined {
   if (name.startsWith('count/')) return name.slice('count/'.length);
   if (PLAIN.includes(name)) return name;
@@ -33,14 +33,17 @@ export function requirementsOf({ spec }: ResourceQuota): readonly ScopeRequireme
   return [...plain, ...(spec?.scopeSelector?.matchExpressions ?? [])];
 }
 
-/** Undefined until the quota's controller has counted for the first time: then nothing is limited yet. */
+/**
+ * Returns the enforced limits. They are undefined, and nothing is limited, until the quota controller has first
+ * counted.
+ */
 export const limitedBy = ({ status }: ResourceQuota): Amounts | undefined => status?.['hard'] as Amounts | undefined;
 
 export const isConcerned = (quota: ResourceQuota, usage: Usage): boolean => isInScopes(usage, requirementsOf(quota));
 
 export const amountsOf = ({ stored, live, endMs }: Usage): Amounts => (endMs > 0 ? { ...stored, ...live } : stored);
 
-/** What an object of a type takes of a quota beyond what it had `before`: only amounts above zero. */
+/** Returns an object's quota usage in excess of its usage `before`. Only positive amounts are included. */
 export function takenFrom(quota: ResourceQuota, type: string, now: Usage, before: Usage | undefined): Amounts {
   if (!isConcerned(quota, now)) return {};
   const has = amountsOf(now);
@@ -52,11 +55,14 @@ export function takenFrom(quota: ResourceQuota, type: string, now: Usage, before
 
 export interface Counted {
   readonly used: Amounts;
-  /** When an object takes less by time alone; Infinity where none will. */
+  /** The next time at which an object's usage expires; Infinity if none will. */
   readonly nextMs: number;
 }
 
-/** `usages`: by type, those of the quota's namespace; a type that can't be looked at is absent, and what was last counted of it stays. */
+/**
+ * `usages` has the usage of the quota's namespace by type. A type that cannot be listed is absent and keeps its last
+ * counted value.
+ */
 export function usedOf(quota: ResourceQuota, usages: ReadonlyMap<string, readonly Usage[]>, nowMs: number): Counted {
   const requirements = requirementsOf(quota);
   const before = (quota.status?.['used'] ?? {}) as Amounts;

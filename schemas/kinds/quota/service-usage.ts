@@ -1,4 +1,4 @@
-/** What Services and claims of storage take of quotas. */
+/** The quota usage of Services and PersistentVolumeClaims. */
 import { storageClassOf } from '../pod/claim-spec.js';
 import type { KubeObject, Service } from '../../meta/object.js';
 import { compareQuantities } from '../../meta/quantity.js';
@@ -33,7 +33,7 @@ export function usageOfService(object: KubeObject): Usage {
   return usageOf(object, amounts, []);
 }
 
-/** A volume that was asked to grow, and then to grow less, may be as large as it was first asked to be. */
+/** If an expansion request was later reduced, the volume may already have the larger, allocated size. */
 function storageOf({ spec, status }: KubeObject): string | undefined {
   const asked: string | undefined = spec?.resources?.requests?.storage;
   const allocated: string | undefined = status?.['allocatedResources']?.storage;

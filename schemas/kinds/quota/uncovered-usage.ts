@@ -1,4 +1,6 @@
-/** What an administrator lets nobody take without a quota that limits it. Pure. */
+/**
+ * Checks `limitedResources`: resources that an administrator allows to be consumed only under a covering quota. Pure.
+ */
 import { excessOf } from '../../meta/quantity.js';
 import {
   amountsOf,
@@ -16,11 +18,14 @@ interface Taking {
   readonly before: Usage | undefined;
 }
 
-/** Whether the objects of a type may need a quota. Only pods are in scopes. */
+/** Whether the objects of a type may require a covering quota. Scopes apply only to pods. */
 export const mayNeedQuota = (limited: readonly LimitedResource[], type: string): boolean =>
   limited.some((one) => one.type === type || (type === 'pods' && one.matchScopes.length > 0));
 
-/** Undefined where all that is limited has its quota. `quotas`: those of the namespace. */
+/**
+ * Returns Kubernetes' message if a limited resource has no covering quota, otherwise undefined. `quotas` are those of
+ * the namespace.
+ */
 export function whyUncovered(
   limited: readonly LimitedResource[],
   quotas: readonly ResourceQuota[],
@@ -51,7 +56,7 @@ export function whyUncovered(
   return scopes.length > 0 ? `insufficient quota to match these scopes: [${scopes.map(shown).join(' ')}]` : undefined;
 }
 
-/** As Go shows a structure. */
+/** Formats a requirement as Go prints the struct. */
 const shown = ({ scopeName, operator, values = [] }: ScopeRequirement): string =>
   `{${scopeName} ${operator} [${values.join(' ')}]}`;
 

@@ -1,4 +1,4 @@
-/** A quota of processors or memory demands that every container says how much it needs. */
+/** A quota on cpu or memory requires every container to specify that resource. */
 import type { Pod } from '../../meta/object.js';
 import { isPodLevelResource, type Requirements } from '../pod/pod-resource-defaults.js';
 
@@ -11,7 +11,10 @@ const DEMANDED: Readonly<Record<string, readonly [keyof Requirements, string]>> 
   'limits.memory': ['limits', 'memory'],
 };
 
-/** In Kubernetes' words; undefined where nothing is missing. `limited`: names of resources that a quota limits. */
+/**
+ * Returns Kubernetes' message if a container omits a resource, otherwise undefined. `limited` lists the resources that
+ * a quota limits.
+ */
 export function whyUnsaid({ spec }: Pod, limited: readonly string[]): string | undefined {
   if (saysItAsAWhole(spec.resources)) return undefined;
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];

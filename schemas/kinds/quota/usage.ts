@@ -1,18 +1,21 @@
-/** What an object takes of the quotas of its namespace. */
+/** An object's usage of the quotas in its namespace. */
 import { type Labels, matchesSelector } from '../../meta/label-selector.js';
 
-/** Name of a resource, as quotas have it → quantity. */
+/** Quantities by quota resource name. */
 export type Amounts = Readonly<Record<string, string>>;
 
 export interface Usage {
   readonly namespace: string;
   readonly uid: string;
-  /** For as long as the object is stored. */
+  /** Consumed for as long as the object is stored. */
   readonly stored: Amounts;
-  /** Until `endMs`. */
+  /** Consumed until `endMs`. */
   readonly live: Amounts;
   readonly endMs: number;
-  /** Scopes in which it is, with what they say of it, such as its priority class. More than one where it is in a scope in several ways; none for kinds that no scope knows. */
+  /**
+   * The object's scopes with their values, such as its priority class. There are several entries if a scope has several
+   * values, and none for kinds without scopes.
+   */
   readonly scopes: readonly Labels[];
 }
 

@@ -1,4 +1,4 @@
-/** How Kubernetes names that a volume is attached to a node. */
+/** The names by which Kubernetes identifies a volume's attachment to a node. */
 import { createHash } from 'node:crypto';
 import type { PersistentVolume } from '../../meta/object.js';
 
@@ -7,9 +7,9 @@ export const DRIVERS = 'csidrivers.storage.k8s.io';
 
 type CsiSource = NonNullable<PersistentVolume['spec']['csi']>;
 
-/** Of the VolumeAttachment: drivers' sidecars find it by this, too. */
+/** The name of the VolumeAttachment. CSI sidecars compute the same name. */
 export const attachmentName = ({ volumeHandle, driver }: CsiSource, node: string): string =>
   `csi-${createHash('sha256').update(`${volumeHandle}${driver}${node}`).digest('hex')}`;
 
-/** In the status of nodes. */
+/** The volume's name in a Node's `status.volumesInUse`. */
 export const volumeInUse = (driver: string, handle: string): string => `kubernetes.io/csi/${driver}^${handle}`;

@@ -1,4 +1,6 @@
-/** What a new volume is filled from: one thing under two names, of which the older knows only claims and snapshots. */
+/**
+ * Keeps a claim's `dataSource` and `dataSourceRef` in sync. The older `dataSource` supports only claims and snapshots.
+ */
 import type { IPersistentVolumeClaimSpec, ITypedLocalObjectReference } from 'kubernetes-models/v1';
 import type { Input } from '../input.js';
 
@@ -6,13 +8,16 @@ const isClassic = ({ kind, apiGroup = '' }: Input<ITypedLocalObjectReference>): 
   (kind === 'PersistentVolumeClaim' && apiGroup === '') ||
   (kind === 'VolumeSnapshot' && apiGroup === 'snapshot.storage.k8s.io');
 
-/** The spec with the same under both names, or without what Kubernetes drops silently; itself if nothing changes. `previous` is the spec before an update. */
+/**
+ * Returns the spec with both fields in sync and without the values that Kubernetes silently drops; the same spec if
+ * nothing changes. `previous` is the spec before an update.
+ */
 export function withSources(
   spec: Input<IPersistentVolumeClaimSpec>,
   previous?: Input<IPersistentVolumeClaimSpec>,
 ): Input<IPersistentVolumeClaimSpec> {
   const wasSet = previous?.dataSource !== undefined || previous?.dataSourceRef !== undefined;
-  // Sources in other namespaces are behind a feature gate that is closed by default.
+  // Cross-namespace sources are behind a feature gate that is disabled by default.
   const isForeign = spec.dataSourceRef?.namespace && !wasSet;
   const dataSourceRef = isForeign ? undefined : spec.dataSourceRef;
   const isKept = wasSet || dataSourceRef || (spec.dataSource && isClassic(spec.dataSource));

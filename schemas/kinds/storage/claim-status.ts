@@ -1,4 +1,4 @@
-/** Rules of a PersistentVolumeClaim's status. */
+/** Validation of a PersistentVolumeClaim's status. */
 import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, pushInvalid } from '../../meta/field-errors.js';
 import { qualifiedName } from '../../meta/names.js';
@@ -9,7 +9,7 @@ import { type Path, STATUS } from '../pod/pod-path.js';
 import type { ResourceList } from '../pod/pod-resource-defaults.js';
 import { isNativeResource } from '../resource-names.js';
 
-/** How far a volume has got with growing. */
+/** The states of a volume expansion. */
 const RESIZE_STATUSES: readonly string[] = [
   'ControllerResizeInProgress',
   'ControllerResizeInfeasible',
@@ -18,7 +18,7 @@ const RESIZE_STATUSES: readonly string[] = [
   'NodeResizePending',
 ];
 
-/** The only resource of Kubernetes' own that a claim can have is storage. */
+/** Storage is the only native resource that a claim can have. */
 function checkKey(errors: Errors, path: Path, name: string): void {
   const messages = qualifiedName(name);
   if (messages.length > 0) pushInvalid(errors, path, name, messages);

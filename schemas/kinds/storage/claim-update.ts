@@ -1,4 +1,7 @@
-/** What may change in a PersistentVolumeClaim that exists: its volume once, and of a bound one its size and attributes. */
+/**
+ * Validation of PersistentVolumeClaim updates. The volume name can be set once, and a bound claim can change its size
+ * and attributes class.
+ */
 import type { IPersistentVolumeClaimSpec } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -14,7 +17,7 @@ const ATTRIBUTES = SPEC.child('volumeAttributesClassName');
 const annotatedClass = ({ metadata }: ClaimInput): string | undefined =>
   metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
 
-/** A claim without a class may get one: the one that its annotation names, if it has that. */
+/** A claim without a class may be given one, which must match its class annotation if it has one. */
 function isClassChosen(next: ClaimInput, previous: ClaimInput): boolean {
   const { storageClassName: name } = next.spec;
   if (name === undefined || previous.spec.storageClassName !== undefined) return false;
@@ -22,7 +25,7 @@ function isClassChosen(next: ClaimInput, previous: ClaimInput): boolean {
   return annotated === undefined || name === annotated;
 }
 
-/** The new spec with the old values of what may change. */
+/** Returns the new spec with its mutable fields reset to their previous values. */
 function masked(next: ClaimInput, previous: ClaimInput): Input<IPersistentVolumeClaimSpec> {
   const spec = { ...next.spec };
   const { spec: old, status } = previous;
@@ -42,7 +45,7 @@ function masked(next: ClaimInput, previous: ClaimInput): Input<IPersistentVolume
 const storageOf = (resources: Readonly<Record<string, string | number>> | undefined): string | number =>
   resources?.storage ?? '0';
 
-/** Smaller is possible only while the volume has not grown yet. */
+/** The request can be lowered only to a size above the volume's current capacity. */
 function checkShrinking(errors: Errors, next: ClaimInput, previous: ClaimInput): void {
   const size = storageOf(next.spec.resources?.requests);
   if (compareQuantities(size, storageOf(previous.spec.resources?.requests)) >= 0) return;

@@ -1,4 +1,4 @@
-/** storage.k8s.io/v1 CSIDriver: what the cluster must know of a storage driver. */
+/** storage.k8s.io/v1 CSIDriver: the capabilities and requirements of a CSI driver. */
 import type { ICSIDriver, ITokenRequest } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -31,7 +31,7 @@ function applyDefaults(object: InputObject<ICSIDriver>): void {
   spec.seLinuxMount ??= false;
 }
 
-/** Behind a feature gate that is closed by default: it is not taken from anybody. */
+/** Drops the field unless it was already set, because its feature gate is disabled by default. */
 function dropPrevention(object: CsiDriverInput, previous?: CsiDriverInput): void {
   if (object.spec?.preventPodSchedulingIfMissing === undefined) return;
   if (previous?.spec.preventPodSchedulingIfMissing !== undefined) return;
@@ -77,7 +77,7 @@ function validate({ metadata, spec }: CsiDriverInput): FieldError[] {
   return errors;
 }
 
-/** By the name that Kubernetes' messages have for them. */
+/** The immutable fields, keyed by their names in Kubernetes' messages. */
 const FOR_LIFE = { attachedRequired: 'attachRequired', volumeLifecycleModes: 'volumeLifecycleModes' } as const;
 
 const validateChange = ({ spec: next }: CsiDriverInput, { spec: previous }: CsiDriverInput): FieldError[] =>
@@ -99,7 +99,7 @@ export const csiDriver = defineKind<CsiDriverInput>({
   requiresResourceVersionOnUpdate: true,
   applyDefaults,
   prepareForCreate(object) {
-    object.metadata.generation = undefined; // It begins with the first change.
+    object.metadata.generation = undefined; // The generation starts with the first update.
     dropPrevention(object);
   },
   prepareForUpdate: dropPrevention,

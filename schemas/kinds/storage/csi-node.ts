@@ -1,4 +1,4 @@
-/** storage.k8s.io/v1 CSINode: which storage drivers a node has. */
+/** storage.k8s.io/v1 CSINode: the CSI drivers that are installed on a node. */
 import type { ICSINode, ICSINodeDriver } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -51,7 +51,7 @@ function validate(object: CsiNodeInput): FieldError[] {
   return errors;
 }
 
-/** Drivers come and go; one that stays may only have room for more or fewer volumes. */
+/** Drivers can be added and removed. Of an existing driver, only `allocatable` can change. */
 function validateChange(next: CsiNodeInput, previous: CsiNodeInput): FieldError[] {
   return driversOf(previous).flatMap(({ allocatable: _before, ...before }) => {
     const now = driversOf(next).find(({ name }) => name === before.name);

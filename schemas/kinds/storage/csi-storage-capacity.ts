@@ -1,4 +1,4 @@
-/** storage.k8s.io/v1 CSIStorageCapacity: how much of a class is left for some nodes. */
+/** storage.k8s.io/v1 CSIStorageCapacity: the available capacity of a storage class for a set of nodes. */
 import type { ICSIStorageCapacity } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
