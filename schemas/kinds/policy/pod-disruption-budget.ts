@@ -76,7 +76,7 @@ export const podDisruptionBudget = defineKind<PodDisruptionBudget>({
     NAME_COLUMN,
     column('Min Available', 'How many pods must stay available.'),
     column('Max Unavailable', 'How many pods may be unavailable.'),
-    column('Allowed Disruptions', 'How many pods may be evicted now.', 'integer'),
+    column('Allowed Disruptions', 'How many pods can currently be evicted.', 'integer'),
     AGE_COLUMN,
   ],
   cells: (object: PodDisruptionBudget, nowMs) => [

@@ -113,11 +113,11 @@ export const csiDriver = defineKind<CsiDriverInput>({
   columns: [
     NAME_COLUMN,
     column('AttachRequired', 'Whether volumes are attached to nodes before they are mounted.', 'boolean'),
-    column('PodInfoOnMount', 'Whether the driver is told which pod mounts.', 'boolean'),
-    column('StorageCapacity', 'Whether the scheduler looks at how much is left.', 'boolean'),
+    column('PodInfoOnMount', 'Whether the driver receives pod information on mount.', 'boolean'),
+    column('StorageCapacity', 'Whether the scheduler considers the available storage capacity.', 'boolean'),
     column('TokenRequests', 'Audiences of the tokens that the driver gets.'),
-    column('RequiresRepublish', 'Whether mounted volumes are published again and again.', 'boolean'),
-    column('Modes', 'Which sorts of volumes the driver has.'),
+    column('RequiresRepublish', 'Whether mounted volumes are republished periodically.', 'boolean'),
+    column('Modes', 'The volume lifecycle modes that the driver supports.'),
     AGE_COLUMN,
   ],
   cells: ({ metadata, spec }, nowMs) => [

@@ -71,6 +71,6 @@ export const csiNode = defineKind<CsiNodeInput>({
   requiresResourceVersionOnUpdate: true,
   validate,
   validateUpdate: judgedFirst(validate, validateChange),
-  columns: [NAME_COLUMN, column('Drivers', 'How many drivers the node has.', 'integer'), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('Drivers', 'Number of drivers on the node.', 'integer'), AGE_COLUMN],
   cells: (object, nowMs) => [object.metadata.name, driversOf(object).length, ageCell(object, nowMs)],
 });

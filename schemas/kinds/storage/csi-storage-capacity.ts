@@ -53,8 +53,8 @@ export const csiStorageCapacity = defineKind<CsiStorageCapacityInput>({
   warningsOf,
   columns: [
     NAME_COLUMN,
-    column('StorageClassName', 'The class that this is about.'),
-    column('Capacity', 'How much is left.'),
+    column('StorageClassName', 'The storage class that the capacity applies to.'),
+    column('Capacity', 'The available capacity.'),
   ],
   cells: (object) => [object.metadata.name, object.storageClassName ?? '', object.capacity ?? '<unset>'],
 });
