@@ -18,7 +18,7 @@ export const status: Story = async (lab) => {
     await okIn(m1, 'status'),
     /troupe-machine +https:\/\/10\.250\.0\.1:6443 +2 +simulated.*m1 is a control-plane/s,
   );
-  assert.match(await okIn(m2, 'status'), /m2 is a worker of the cluster troupe/);
+  assert.match(await okIn(m2, 'status'), /m2 is a worker in cluster troupe/);
   const labelled = await ask(m1, 'get', 'nodes', '-l', 'node-role.kubernetes.io/control-plane', '-o', 'name');
   assert.equal(labelled, 'node/m1-1\n');
 

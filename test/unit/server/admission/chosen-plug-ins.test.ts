@@ -6,6 +6,6 @@ test('plug-ins of a kube-apiserver can be named as they are, and what nobody can
     chosenPlugIns({ enableAdmissionPlugins: 'NodeRestriction,CertificateApproval,CertificateSigning' }),
   );
   t.throws(() => chosenPlugIns({ disableAdmissionPlugins: 'CertificateApproval' }), {
-    message: /^--disable-admission-plugins: there is no CertificateApproval here, only /,
+    message: /^--disable-admission-plugins: unknown admission plugin CertificateApproval; valid names are /,
   });
 });

@@ -103,7 +103,7 @@ test('a file that PowerShell wrote, in UTF-16, gets the cluster, too, and loses 
   t.deepEqual(await removeFromKubeconfig(one, { HOME }), ['one']);
   t.deepEqual(contexts(), ['prod']);
   writeFileSync(file, Buffer.from('# Größe\n', 'latin1'));
-  await t.throwsAsync(mergeKubeconfig(one, { HOME }), { message: /^[^\n]*config can't be read: [^\n]*UTF-8[^\n]*$/ });
+  await t.throwsAsync(mergeKubeconfig(one, { HOME }), { message: /^failed to read [^\n]*config: [^\n]*UTF-8[^\n]*$/ });
 });
 
 test('the same cluster is brought up to date, and keeps the namespace that the user chose', async (t) => {

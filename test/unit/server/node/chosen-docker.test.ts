@@ -51,7 +51,7 @@ test('without DOCKER_HOST it is the engine that a cluster had, else that of the 
   t.deepEqual(choice({ configFolder, sockets }, kept), kept);
   t.deepEqual(choice({ configFolder, host: 'unix:///other.sock' }, kept), { socketPath: '/other.sock' });
   t.deepEqual(choice({ configFolder, context: 'default', sockets }), { socketPath: configFolder });
-  t.throws(() => choice({ configFolder, context: 'gone' }), { message: /context "gone" is not there/ });
+  t.throws(() => choice({ configFolder, context: 'gone' }), { message: /context "gone" not found/ });
 });
 
 test('dockerode goes to the address that it is given, whatever the environment names', (t) => {

@@ -87,7 +87,7 @@ test('what is no name, no number and no member is refused before anything is wri
     /--hosts "host-1:5" is not a valid name: use lowercase letters, digits, dashes and dots$/,
   );
   refused({ nodes: '20000' }, /at most 10000/);
-  refused({ cluster: 'a.b' }, /--cluster "a\.b" is no name/);
+  refused({ cluster: 'a.b' }, /--cluster "a\.b" is not a valid name/);
   refused({ remove: 'node.x' }, /--remove node\.x: no such member; the members are: operator\.admin/);
   t.deepEqual(readdirSync(out), []);
 });
