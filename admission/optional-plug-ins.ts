@@ -3,12 +3,12 @@
  * ones that can be disabled. Loaded only if a flag configures admission.
  */
 import { AdmissionSettingsError } from './configuration/admission-configuration.js';
-import { eventLimits } from './configuration/event-limits.js';
-import { imagePolicy } from './configuration/image-policy.js';
-import { limitedResources } from './configuration/limited-resources.js';
-import { nodeSelectors } from './configuration/node-selectors.js';
-import { podSecuritySettings } from './configuration/pod-security-settings.js';
-import { tolerationRules } from './configuration/toleration-rules.js';
+import { parseEventLimits } from './configuration/event-limits.js';
+import { parseImagePolicy } from './configuration/image-policy.js';
+import { parseLimitedResources } from './configuration/limited-resources.js';
+import { parseNodeSelectors } from './configuration/node-selectors.js';
+import { parsePodSecuritySettings } from './configuration/pod-security-settings.js';
+import { parseTolerationRules } from './configuration/toleration-rules.js';
 import type { PostReview } from '../runtime/webhooks/post-json.js';
 import type { AdmissionPlugIn } from '../runtime/writes/plug-in.js';
 import type { OptionalPlugInParts, PlugInChoice } from './plug-in-choice.js';
@@ -52,7 +52,7 @@ const OPTIONAL: readonly OptionalPlugIn[] = [
     name: 'ImagePolicyWebhook',
     before: 'PodSecurity',
     configured: (document, reviewsBy) => {
-      const policy = imagePolicy(document);
+      const policy = parseImagePolicy(document);
       const post = reviewsBy(policy.kubeconfig);
       return ({ clock }) => imagePolicyWebhook(policy, post, clock);
     },
@@ -61,7 +61,7 @@ const OPTIONAL: readonly OptionalPlugIn[] = [
     name: 'PodNodeSelector',
     before: 'Priority',
     configured: (document) => {
-      const selectors = nodeSelectors(document);
+      const selectors = parseNodeSelectors(document);
       return ({ known }) => podNodeSelector(known, selectors);
     },
   },
@@ -69,7 +69,7 @@ const OPTIONAL: readonly OptionalPlugIn[] = [
     name: 'PodTolerationRestriction',
     before: 'DefaultStorageClass',
     configured: (document) => {
-      const rules = document === undefined ? { default: [], whitelist: [] } : tolerationRules(document);
+      const rules = document === undefined ? { default: [], whitelist: [] } : parseTolerationRules(document);
       return ({ known }) => podTolerationRestriction(known, rules);
     },
   },
@@ -77,7 +77,7 @@ const OPTIONAL: readonly OptionalPlugIn[] = [
     name: 'EventRateLimit',
     before: 'DefaultStorageClass',
     configured: (document) => {
-      const limits = eventLimits(document);
+      const limits = parseEventLimits(document);
       return ({ clock }) => eventRateLimit(limits, clock);
     },
   },
@@ -165,8 +165,8 @@ export function plugInChoice({ enabled, disabled, configurationOf, reviewsBy }: 
   });
   const [security, quota] = [configurationOf('PodSecurity'), configurationOf('ResourceQuota')];
   return {
-    podSecurity: security === undefined ? undefined : about('PodSecurity', () => podSecuritySettings(security)),
-    limitedResources: quota === undefined ? undefined : about('ResourceQuota', () => limitedResources(quota)),
+    podSecurity: security === undefined ? undefined : about('PodSecurity', () => parsePodSecuritySettings(security)),
+    limitedResources: quota === undefined ? undefined : about('ResourceQuota', () => parseLimitedResources(quota)),
     provideNamespace: enabled.includes(AUTO_PROVISION) ? provideNamespace : undefined,
     arranged: (byDefault, parts) =>
       byDefault.flatMap((plugIn) => [

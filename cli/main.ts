@@ -3,7 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
 import { setStartCommand } from '../client/start-command.js';
-import { setGeneratedFolder } from '../schemas/openapi/load.js';
+import { setGeneratedDirectory } from '../schemas/openapi/load.js';
 import { examples, commandLine } from '../server/process/command-line.js';
 import { troupeVersion } from '../server/process/version.js';
 import { folderName } from '../server/flags/shared-flags.js';
@@ -30,7 +30,7 @@ await main(process.argv);
 async function main(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) outlivesItsReader(stream);
   useCompileCache(buildFolder);
-  setGeneratedFolder(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
+  setGeneratedDirectory(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));
   const words = helpAsFlag(argv.slice(2));
   const [word = 'up', ...rest] = words;

@@ -2,7 +2,7 @@
 import type { ActorContext, ActorDefinition } from '../../runtime/actor/actor.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { nodeFeeds } from '../../schemas/messages/node-feeds.js';
 import { ConfigWatch } from './config-watch.js';
 import { EdgeSecrets } from './edge-secrets.js';
@@ -19,13 +19,13 @@ export interface NodeLinkDependencies {
   readonly heartbeats: Heartbeats;
   /** Required for volumes with service account tokens. */
   readonly tokens?: TokenIssuer;
-  /** Defaults to `USUAL_SERVICE_RANGE`. */
+  /** Defaults to `DEFAULT_SERVICE_RANGE`. */
   readonly serviceRange?: string | undefined;
 }
 
 /** Returns `node-link` (one per node) and the resident `node-link-keeper`. Serve them in this order. */
 export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDefinition[] {
-  const { caches, heartbeats, tokens, serviceRange = USUAL_SERVICE_RANGE } = dependencies;
+  const { caches, heartbeats, tokens, serviceRange = DEFAULT_SERVICE_RANGE } = dependencies;
   let shared: SharedFeeds | undefined;
   const feedsOf = ({ bus, clock }: ActorContext) => (shared ??= new SharedFeeds(nodeFeeds, caches, bus, clock));
   let policies: PolicyFeeds | undefined;

@@ -3,9 +3,13 @@
  * only certificates with their keys, CAs and password hashes, and no other entries.
  */
 import type { Views, ViewSpec } from '../../runtime/views/view.js';
-import { mentionedSecrets } from '../../networking/ingress/mentioned-secrets.js';
+import { referencedSecrets } from '../../networking/ingress/referenced-secrets.js';
 import { isHash } from '../../networking/proxy/read-users.js';
-import { gatewayAuthorities, gatewaySecrets, policyAuthorities } from '../../networking/gateway-api/gateway-secrets.js';
+import {
+  gatewayCaConfigMaps,
+  gatewaySecrets,
+  policyCaConfigMaps,
+} from '../../networking/gateway-api/gateway-secrets.js';
 import { ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { backendPolicyFeed, gatewayFeed, listenerSetFeed } from '../../schemas/messages/gateway-feeds.js';
 import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages/ingress-proxy-node-feed.js';
@@ -16,7 +20,7 @@ const namedSecrets: ViewSpec<readonly ObjectKey[]> = {
   type: ingressFeed.type,
   project(ingress, key) {
     const item = ingressFeed.project(ingress);
-    const keys = item ? mentionedSecrets(key, item) : [];
+    const keys = item ? referencedSecrets(key, item) : [];
     return keys.length > 0 ? keys : undefined;
   },
   indexes: { secret: (keys) => keys },
@@ -34,7 +38,10 @@ const namedIn = <Item>(feed: NodeFeed<Item>, namedBy: NamedBy<Item>): ViewSpec<r
 });
 
 const secretsOfGateways = [namedIn(gatewayFeed, gatewaySecrets), namedIn(listenerSetFeed, gatewaySecrets)];
-const authoritiesOfGateways = [namedIn(gatewayFeed, gatewayAuthorities), namedIn(backendPolicyFeed, policyAuthorities)];
+const authoritiesOfGateways = [
+  namedIn(gatewayFeed, gatewayCaConfigMaps),
+  namedIn(backendPolicyFeed, policyCaConfigMaps),
+];
 
 export class EdgeSecrets {
   constructor(private readonly views: Views) {}

@@ -1,8 +1,8 @@
 /** Computes the result of a server-side apply. */
 import { applyObject } from '../../schemas/apply/apply-object.js';
 import { resetFieldsOf, valuesOf } from '../../schemas/apply/kind-fields.js';
-import { managedOfText, textOfManaged } from '../../schemas/apply/managed-fields.js';
-import { withReplicasHere, withReplicasThere } from '../../schemas/apply/moved-replicas.js';
+import { parseManagedFields, serializeManagedFields } from '../../schemas/apply/managed-fields.js';
+import { toWriterReplicasPath, fromWriterReplicasPath } from '../../schemas/apply/moved-replicas.js';
 import type { ErrorSubject } from '../../schemas/errors.js';
 import { scaleAsApplied } from '../../schemas/kinds/custom-scale.js';
 import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
@@ -33,15 +33,18 @@ export function appliedObject(
     time: formatTime(rules.nowMs),
     reset: resetFieldsOf(definition, message.target),
   };
-  const before = managedOfText(managers);
+  const before = parseManagedFields(managers);
   const isScale = message.target === 'scale';
-  const here = isScale ? withReplicasHere(before, definition) : before;
+  const here = isScale ? toWriterReplicasPath(before, definition) : before;
   const { object, entries } = applyObject(previous, here, application, valuesOf(definition));
   const change =
     object === previous
       ? { object, warnings: [] }
       : changeTo(object, previous, { ...message, target: targetOf(message) }, previous, definition, about, rules);
-  return { ...change, managers: textOfManaged(isScale ? withReplicasThere(entries, definition) : entries) };
+  return {
+    ...change,
+    managers: serializeManagedFields(isScale ? fromWriterReplicasPath(entries, definition) : entries),
+  };
 }
 
 /** An applied Scale has already been merged into the object, so the write now targets the main resource. */

@@ -2,7 +2,7 @@
  * Warns a client that changes `spec.replicas` of an autoscaled object. Repeatedly applying a manifest with `replicas`
  * undoes the autoscaler's work. Pure.
  */
-import { managedOfText } from '../../schemas/apply/managed-fields.js';
+import { parseManagedFields } from '../../schemas/apply/managed-fields.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 /** The autoscaler's field manager. No other controller writes through the scale subresource. */
@@ -19,7 +19,7 @@ export function replicasWarnings(
   writer: string | undefined,
 ): readonly string[] {
   if (next['spec']?.replicas === previous['spec']?.replicas || writer === AUTOSCALER) return NONE;
-  const isAutoscaled = managedOfText(managers).some(
+  const isAutoscaled = parseManagedFields(managers).some(
     ({ manager, subresource, fields }) =>
       manager === AUTOSCALER && subresource === 'scale' && fields.fields.get('f:spec')?.fields.has('f:replicas'),
   );

@@ -37,7 +37,12 @@ import type { Random } from '../../runtime/process/random.js';
 import { appliedObject } from './application.js';
 import { newObject } from './creation.js';
 import { deletionOf } from './deletion.js';
-import { areSameManagers, managersAfter, managersOfNew, writerOf } from '../../schemas/apply/managers.js';
+import {
+  areSameManagers,
+  managedFieldsForUpdate,
+  managedFieldsForCreate,
+  writerOf,
+} from '../../schemas/apply/managers.js';
 import { boundPod, evictedPod } from './pod.js';
 import { checkDeletePreconditions, checkPreconditions } from './preconditions.js';
 import { replicasWarnings } from './replicas-warning.js';
@@ -129,7 +134,8 @@ export class ResourceActor implements ResourceBehaviour {
       throw new AlreadyExistsError(aboutOf(context));
     }
     if (isUnallocated) return unsettled(object, '');
-    const managers = message.managers ?? managersOfNew(object, message, sentManagers, definition, this.#time());
+    const managers =
+      message.managers ?? managedFieldsForCreate(object, message, sentManagers, definition, this.#time());
     if (message.dryRun) return this.#dryRun(context, object, managers, warnings);
     const guards = withReservations(message.settled, guardsOf(message));
     return written('created', await context.put(object, managers, guards), warnings, message);
@@ -262,7 +268,7 @@ export class ResourceActor implements ResourceBehaviour {
     const warnings = [...change.warnings, ...replicasWarnings(object, existing.object, before, fieldManager)];
     const managers =
       change.managers ??
-      managersAfter(
+      managedFieldsForUpdate(
         existing.object,
         object,
         before,

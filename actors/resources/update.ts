@@ -14,8 +14,8 @@ import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { validateObjectMetaUpdate } from '../../schemas/meta/metadata-validation.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { shareEqualParts } from '../../schemas/meta/structural-sharing.js';
-import { structureOf } from '../../schemas/openapi/structural.js';
-import { applyPatch, mentionsManagers, type PatchType } from '../../schemas/patch/apply-patch.js';
+import { normalizeObject } from '../../schemas/openapi/structural.js';
+import { applyPatch, touchesManagedFields, type PatchType } from '../../schemas/patch/apply-patch.js';
 import { checkPreconditions } from './preconditions.js';
 import { isAllocated } from './allocation.js';
 
@@ -66,7 +66,7 @@ export function patchedObject(
 ): Change {
   const isScale = message.target === 'scale';
   const schema = isScale ? scaleSchema : definition.schema;
-  const isAboutManagers = message.target === '' && mentionsManagers(message);
+  const isAboutManagers = message.target === '' && touchesManagedFields(message);
   const base = isScale
     ? scaleOfKind(previous, definition)
     : isAboutManagers
@@ -153,7 +153,7 @@ function pruned(
   { fieldValidation, patchType, patch }: Patch,
 ): { object: KubeObject; warnings: string[] } {
   const mode = fieldValidation ?? 'Strict';
-  const { object, unknown, error } = custom ? custom.prune(merged) : structureOf(merged, schema, mode);
+  const { object, unknown, error } = custom ? custom.prune(merged) : normalizeObject(merged, schema, mode);
   const patched = object as KubeObject;
   const messages = mode === 'Ignore' ? [] : unknown.map((path) => `unknown field "${path}"`);
   const why =

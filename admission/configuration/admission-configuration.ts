@@ -4,7 +4,7 @@ import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 
 const VERSIONS: readonly unknown[] = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
 
-export interface PlugInConfiguration {
+export interface PluginConfiguration {
   readonly name: string;
   /** A separate file that holds the plugin's configuration. */
   readonly path: string;
@@ -17,7 +17,7 @@ export class AdmissionSettingsError extends Error {
 }
 
 /** `document` is parsed YAML or JSON. Throws an AdmissionSettingsError that lists every problem. */
-export function admissionConfiguration(document: unknown): readonly PlugInConfiguration[] {
+export function parseAdmissionConfiguration(document: unknown): readonly PluginConfiguration[] {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'plugins']);
   if (!VERSIONS.includes(fields['apiVersion']) || fields['kind'] !== 'AdmissionConfiguration')
@@ -32,19 +32,19 @@ export function admissionConfiguration(document: unknown): readonly PlugInConfig
   });
   for (const [i, { name }] of all.entries())
     if (all.findIndex((one) => one.name === name) < i) reader.refuse(duplicate(`plugins[${i}].name`, name));
-  refuseIfWrong(reader);
+  throwIfInvalid(reader);
   return all;
 }
 
 /** Throws AdmissionSettingsError if the reader has recorded any problem. */
-export function refuseIfWrong({ problems }: FieldReader): void {
+export function throwIfInvalid({ problems }: FieldReader): void {
   if (problems.length > 0) throw new AdmissionSettingsError(problems.join('\n'));
 }
 
 /**
  * Returns the top-level fields of a plugin's configuration. Throws AdmissionSettingsError for a wrong kind or version.
  */
-export function fieldsOf(
+export function readPluginFields(
   reader: FieldReader,
   document: unknown,
   { kind, versions }: { readonly kind: string; readonly versions: readonly string[] },

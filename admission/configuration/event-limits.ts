@@ -1,7 +1,7 @@
 /** Parses the configuration of the EventRateLimit admission plugin. */
 import { invalid, notSupported } from '../../schemas/meta/field-errors.js';
 import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
-import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
+import { readPluginFields, throwIfInvalid } from './admission-configuration.js';
 
 const eventLimitTypes = ['Namespace', 'Server', 'SourceAndObject', 'User'] as const;
 const DOCUMENT = { kind: 'Configuration', versions: ['eventratelimit.admission.k8s.io/v1alpha1'] };
@@ -17,9 +17,9 @@ export interface EventLimit {
 }
 
 /** Throws AdmissionSettingsError. */
-export function eventLimits(document: unknown): readonly EventLimit[] {
+export function parseEventLimits(document: unknown): readonly EventLimit[] {
   const reader = new FieldReader();
-  const listed = reader.list(fieldsOf(reader, document, DOCUMENT, ['limits'])['limits'], 'limits');
+  const listed = reader.list(readPluginFields(reader, document, DOCUMENT, ['limits'])['limits'], 'limits');
   if (listed.length === 0) reader.refuse(invalid('limits', null, 'must not be empty'));
   const limits = listed.flatMap((one, i) => {
     const path = `limits[${i}]`;
@@ -34,6 +34,6 @@ export function eventLimits(document: unknown): readonly EventLimit[] {
     reader.refuse(notSupported(`${path}.type`, fields['type'] ?? '', eventLimitTypes));
     return [];
   });
-  refuseIfWrong(reader);
+  throwIfInvalid(reader);
   return limits;
 }

@@ -3,7 +3,7 @@ import { required } from '../../schemas/meta/field-errors.js';
 import type { ScopeRequirement } from '../../schemas/kinds/quota/usage.js';
 import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 import type { LimitedResource } from '../../schemas/kinds/quota/uncovered-usage.js';
-import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
+import { readPluginFields, throwIfInvalid } from './admission-configuration.js';
 
 const VERSIONS = [
   'apiserver.config.k8s.io/v1',
@@ -12,14 +12,14 @@ const VERSIONS = [
 ];
 
 /** Throws AdmissionSettingsError. */
-export function limitedResources(document: unknown): readonly LimitedResource[] {
+export function parseLimitedResources(document: unknown): readonly LimitedResource[] {
   const reader = new FieldReader();
   const isNew = (document as { kind?: unknown } | null)?.kind === 'ResourceQuotaConfiguration';
   const form = isNew
     ? { kind: 'ResourceQuotaConfiguration', versions: VERSIONS.slice(0, 1) }
     : { kind: 'Configuration', versions: VERSIONS.slice(1) };
   const listed = reader.list(
-    fieldsOf(reader, document, form, ['limitedResources'])['limitedResources'],
+    readPluginFields(reader, document, form, ['limitedResources'])['limitedResources'],
     'limitedResources',
   );
   const limited = listed.map((one, i): LimitedResource => {
@@ -38,7 +38,7 @@ export function limitedResources(document: unknown): readonly LimitedResource[] 
         .map((scope, j) => readScope(reader, scope, `${path}.matchScopes[${j}]`)),
     };
   });
-  refuseIfWrong(reader);
+  throwIfInvalid(reader);
   return limited;
 }
 

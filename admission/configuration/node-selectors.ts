@@ -1,6 +1,6 @@
 /** Parses the configuration of the PodNodeSelector admission plugin, which is unversioned. */
 import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
-import { refuseIfWrong } from './admission-configuration.js';
+import { throwIfInvalid } from './admission-configuration.js';
 
 const FIELD = 'podNodeSelectorPluginConfig';
 
@@ -11,11 +11,11 @@ const FIELD = 'podNodeSelectorPluginConfig';
 export type NodeSelectors = Readonly<Record<string, string>>;
 
 /** Throws AdmissionSettingsError. */
-export function nodeSelectors(document: unknown): NodeSelectors {
+export function parseNodeSelectors(document: unknown): NodeSelectors {
   const reader = new FieldReader();
   const given = reader.fields(document, '', [FIELD])[FIELD] ?? {};
   const all = reader.fields(given, FIELD, Object.keys(given));
   const selectors = Object.entries(all).map(([name, text]) => [name, reader.text(text, `${FIELD}.${name}`)]);
-  refuseIfWrong(reader);
+  throwIfInvalid(reader);
   return Object.fromEntries(selectors);
 }

@@ -3,7 +3,7 @@ import { duplicate, invalid } from '../../schemas/meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain, type NameRule } from '../../schemas/meta/names.js';
 import { type Policy, policyOf } from '../pod-security/policy-labels.js';
 import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
-import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
+import { readPluginFields, throwIfInvalid } from './admission-configuration.js';
 
 const GROUP = 'pod-security.admission.config.k8s.io';
 const DOCUMENT = {
@@ -17,12 +17,12 @@ export interface PodSecuritySettings {
   readonly exempt: Readonly<Record<'usernames' | 'namespaces' | 'runtimeClasses', ReadonlySet<string>>>;
 }
 
-const isThere: NameRule = (name) => (name === '' ? ['username must not be empty'] : []);
+const nonEmpty: NameRule = (name) => (name === '' ? ['username must not be empty'] : []);
 
 /** Throws AdmissionSettingsError. */
-export function podSecuritySettings(document: unknown): PodSecuritySettings {
+export function parsePodSecuritySettings(document: unknown): PodSecuritySettings {
   const reader = new FieldReader();
-  const { defaults, exemptions } = fieldsOf(reader, document, DOCUMENT, ['defaults', 'exemptions']);
+  const { defaults, exemptions } = readPluginFields(reader, document, DOCUMENT, ['defaults', 'exemptions']);
   const exempt = reader.fields(exemptions, 'exemptions', ['usernames', 'namespaces', 'runtimeClasses']);
   const names = (field: string, rule: NameRule): ReadonlySet<string> => {
     const path = `exemptions.${field}`;
@@ -35,27 +35,27 @@ export function podSecuritySettings(document: unknown): PodSecuritySettings {
     return new Set(all);
   };
   const settings = {
-    defaults: defaultsIn(reader, defaults),
+    defaults: readDefaults(reader, defaults),
     exempt: {
-      usernames: names('usernames', isThere),
+      usernames: names('usernames', nonEmpty),
       namespaces: names('namespaces', dns1123Label),
       runtimeClasses: names('runtimeClasses', dns1123Subdomain),
     },
   };
-  refuseIfWrong(reader);
+  throwIfInvalid(reader);
   return settings;
 }
 
 /** Defaults are parsed like namespace labels, except that `warn` does not inherit the `enforce` level. */
-function defaultsIn(reader: FieldReader, value: unknown): Policy {
+function readDefaults(reader: FieldReader, value: unknown): Policy {
   const fields = reader.fields(value, 'defaults', MODES);
-  const said = MODES.flatMap((mode) => {
+  const labels = MODES.flatMap((mode) => {
     const text = reader.text(fields[mode], `defaults.${mode}`);
     return text === '' ? [] : [[`pod-security.kubernetes.io/${mode}`, text] as const];
   });
   const { policy, errors } = policyOf({
     'pod-security.kubernetes.io/warn': 'privileged',
-    ...Object.fromEntries(said),
+    ...Object.fromEntries(labels),
   });
   for (const { field, message } of errors)
     reader.say(

@@ -1,7 +1,7 @@
 /** Parses the configuration of the PodTolerationRestriction admission plugin. */
 import type { Toleration } from '../../schemas/meta/object.js';
 import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
-import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
+import { readPluginFields, throwIfInvalid } from './admission-configuration.js';
 
 const DOCUMENT = { kind: 'Configuration', versions: ['podtolerationrestriction.admission.k8s.io/v1alpha1'] };
 
@@ -12,9 +12,9 @@ export interface TolerationRules {
 }
 
 /** Throws AdmissionSettingsError. */
-export function tolerationRules(document: unknown): TolerationRules {
+export function parseTolerationRules(document: unknown): TolerationRules {
   const reader = new FieldReader();
-  const fields = fieldsOf(reader, document, DOCUMENT, ['default', 'whitelist']);
+  const fields = readPluginFields(reader, document, DOCUMENT, ['default', 'whitelist']);
   const read = (name: string) =>
     reader.list(fields[name], name).map((one, i): Toleration => {
       const path = `${name}[${i}]`;
@@ -25,11 +25,11 @@ export function tolerationRules(document: unknown): TolerationRules {
         'effect',
         'tolerationSeconds',
       ]);
-      const said = Object.entries(texts).map(([key, text]) => [key, reader.text(text, `${path}.${key}`)]);
+      const entries = Object.entries(texts).map(([key, text]) => [key, reader.text(text, `${path}.${key}`)]);
       const seconds = reader.wholeNumber(tolerationSeconds, `${path}.tolerationSeconds`);
-      return { ...Object.fromEntries(said), ...(tolerationSeconds !== undefined && { tolerationSeconds: seconds }) };
+      return { ...Object.fromEntries(entries), ...(tolerationSeconds !== undefined && { tolerationSeconds: seconds }) };
     });
   const rules = { default: read('default'), whitelist: read('whitelist') };
-  refuseIfWrong(reader);
+  throwIfInvalid(reader);
   return rules;
 }

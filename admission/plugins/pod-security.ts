@@ -7,7 +7,7 @@ import type { PodSecuritySettings } from '../configuration/pod-security-settings
 import { ForbiddenError, InvalidError } from '../../schemas/errors.js';
 import { hasPolicy, isAnyStrict, isPrivileged, isStricter, policyOf, textOf } from '../pod-security/policy-labels.js';
 import type { LevelVersion, Policy } from '../pod-security/policy-labels.js';
-import { hasTemplate, isOtherPod, templateIn } from '../pod-security/pods-in.js';
+import { hasTemplate, isSignificantPodUpdate, templateIn } from '../pod-security/pod-templates.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { KnownObjects } from '../../runtime/writes/known-objects.js';
@@ -85,7 +85,7 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
         await auditOf(request, pod, audit);
         return warnOf(request, pod, warn);
       }
-      if (oldObject && !isOtherPod(object, oldObject)) return;
+      if (oldObject && !isSignificantPodUpdate(object, oldObject)) return;
       request.originator.annotate?.(`${PREFIX}enforce-policy`, textOf(enforce));
       await auditOf(request, object, audit);
       await refuseBeyond(request, enforce);

@@ -19,10 +19,11 @@ export const servedIngress = (known: KnownObjects): AdmissionPlugIn => ({
     const classes = await whenThere(known.all(ingressClass.type), (all) => all);
     if (isServed(item, classes)) {
       if (!item.annotations && !item.foreignAnnotations) return;
-      const { describeFlaw, ingressSettings } = await import(
+      const { describeAnnotationProblem, ingressSettings } = await import(
         '../../networking/ingress/annotations/ingress-settings.js'
       );
-      for (const flaw of ingressSettings(item).flaws) warnings.push(`${describeFlaw(flaw)} (docs/ingress-nginx.md)`);
+      for (const flaw of ingressSettings(item).flaws)
+        warnings.push(`${describeAnnotationProblem(flaw)} (docs/ingress-nginx.md)`);
     } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {
       warnings.push(
         item.className

@@ -1,9 +1,9 @@
 /** Pod Security checks for the Linux capabilities of containers. */
 import type { Container } from '../../schemas/meta/object.js';
-import { type Check, exceptOnWindows, type Judge, listed, named, namesOf, sortedOnce } from './check.js';
+import { type Check, exceptOnWindows, type PodCheckFunction, listed, named, namesOf, sortedUnique } from './check.js';
 
 /** The capabilities that container runtimes grant by default. */
-const USUAL: readonly string[] = [
+const DEFAULT_CAPABILITIES: readonly string[] = [
   'AUDIT_WRITE',
   'CHOWN',
   'DAC_OVERRIDE',
@@ -25,16 +25,16 @@ function added(containers: readonly Container[], allowed: readonly string[]): st
     (securityContext?.capabilities?.add ?? []).filter((capability) => !allowed.includes(capability));
   const names = namesOf(containers, (container) => beyond(container).length > 0);
   if (names.length === 0) return undefined;
-  const capabilities = listed(sortedOnce(containers.flatMap(beyond)));
+  const capabilities = listed(sortedUnique(containers.flatMap(beyond)));
   return `${named('container', names)} must not include ${capabilities} in securityContext.capabilities.add`;
 }
 
-const unusual: Judge = ({ containers }) => {
-  const detail = added(containers, USUAL);
+const nonDefaultCapabilities: PodCheckFunction = ({ containers }) => {
+  const detail = added(containers, DEFAULT_CAPABILITIES);
   return detail === undefined ? undefined : { reason: 'non-default capabilities', detail };
 };
 
-const unrestricted: Judge = ({ containers }) => {
+const unrestricted: PodCheckFunction = ({ containers }) => {
   const keeping = namesOf(containers, ({ securityContext }) => !securityContext?.capabilities?.drop?.includes('ALL'));
   const details = [
     ...(keeping.length > 0
@@ -46,7 +46,7 @@ const unrestricted: Judge = ({ containers }) => {
 };
 
 export const capabilityChecks: readonly Check[] = [
-  { id: 'capabilities_baseline', level: 'baseline', since: [[0, unusual]] },
+  { id: 'capabilities_baseline', level: 'baseline', since: [[0, nonDefaultCapabilities]] },
   {
     id: 'capabilities_restricted',
     level: 'restricted',

@@ -4,7 +4,7 @@
  */
 import type { Container, PodSpec } from '../../schemas/meta/object.js';
 
-export interface JudgedPod {
+export interface CheckedPod {
   readonly annotations: Readonly<Record<string, string>>;
   readonly spec: PodSpec;
   /** Init, regular and ephemeral containers. */
@@ -17,14 +17,14 @@ export interface Violation {
   readonly detail: string;
 }
 
-export type Judge = (pod: JudgedPod) => Violation | undefined;
+export type PodCheckFunction = (pod: CheckedPod) => Violation | undefined;
 
 export interface Check {
   /** Kubernetes' name for the check. Violations are reported in the order of these ids. */
   readonly id: string;
   readonly level: 'baseline' | 'restricted';
   /** Each implementation with the Kubernetes minor version from which it applies, in ascending order. */
-  readonly since: readonly (readonly [minor: number, judge: Judge])[];
+  readonly since: readonly (readonly [minor: number, judge: PodCheckFunction])[];
   /** The id of a baseline check that is skipped when this one applies. */
   readonly replaces?: string;
 }
@@ -32,20 +32,20 @@ export interface Check {
 /** The fields of both the pod and the container security context. */
 export type SecurityContext = NonNullable<PodSpec['securityContext']> & NonNullable<Container['securityContext']>;
 
-export const counted = (one: string, count: number): string => (count === 1 ? one : `${one}s`);
+export const pluralize = (one: string, count: number): string => (count === 1 ? one : `${one}s`);
 export const listed = (texts: readonly string[]): string => texts.map((text) => `"${text}"`).join(', ');
-export const sortedOnce = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
+export const sortedUnique = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 export const named = (kind: 'container' | 'volume', names: readonly string[]): string =>
-  `${counted(kind, names.length)} ${listed(names)}`;
+  `${pluralize(kind, names.length)} ${listed(names)}`;
 
-export const namesOf = (containers: readonly Container[], isMeant: (container: Container) => boolean): string[] =>
-  containers.filter(isMeant).map(({ name }) => name);
+export const namesOf = (containers: readonly Container[], matches: (container: Container) => boolean): string[] =>
+  containers.filter(matches).map(({ name }) => name);
 
 /**
  * Names what sets a forbidden value in its security context: the pod, containers, or both. Undefined if nothing does.
  */
 export function settersOf(
-  { spec, containers }: JudgedPod,
+  { spec, containers }: CheckedPod,
   isForbidden: (context: Partial<SecurityContext>) => boolean,
 ): string | undefined {
   const has = ({ securityContext }: Pick<PodSpec | Container, 'securityContext'>) =>
@@ -57,21 +57,21 @@ export function settersOf(
 
 /** The sorted, distinct values of one field across the security contexts of a pod and its containers. */
 export function valuesIn(
-  { spec, containers }: JudgedPod,
+  { spec, containers }: CheckedPod,
   valueOf: (context: Partial<SecurityContext>) => string | undefined,
 ): string[] {
   const contexts = [spec, ...containers].map(({ securityContext }) => securityContext as Partial<SecurityContext>);
-  return sortedOnce(contexts.flatMap((context) => (context && valueOf(context)) ?? []));
+  return sortedUnique(contexts.flatMap((context) => (context && valueOf(context)) ?? []));
 }
 
 /** Skips the check for Windows pods, where its field has no meaning. */
 export const exceptOnWindows =
-  (judge: Judge): Judge =>
+  (check: PodCheckFunction): PodCheckFunction =>
   (pod) =>
-    pod.spec.os?.name === 'windows' ? undefined : judge(pod);
+    pod.spec.os?.name === 'windows' ? undefined : check(pod);
 
 /** Skips the check for pods that run in their own user namespace. */
-export const exceptWithOwnUsers =
-  (judge: Judge): Judge =>
+export const exceptInUserNamespace =
+  (check: PodCheckFunction): PodCheckFunction =>
   (pod) =>
-    pod.spec.hostUsers === false ? undefined : judge(pod);
+    pod.spec.hostUsers === false ? undefined : check(pod);

@@ -1,10 +1,10 @@
 /** Pod Security checks for what pods share with their node. */
 import type { Container } from '../../schemas/meta/object.js';
-import { type Check, counted, type Judge, listed, named, namesOf, sortedOnce } from './check.js';
+import { type Check, pluralize, type PodCheckFunction, listed, named, namesOf, sortedUnique } from './check.js';
 
 const NAMESPACES = ['hostNetwork', 'hostPID', 'hostIPC'] as const;
 
-const hostNamespaces: Judge = ({ spec }) => {
+const hostNamespaces: PodCheckFunction = ({ spec }) => {
   const shared = NAMESPACES.filter((name) => spec[name]);
   if (shared.length === 0) return undefined;
   return { reason: 'host namespaces', detail: shared.map((name) => `${name}=true`).join(', ') };
@@ -13,14 +13,14 @@ const hostNamespaces: Judge = ({ spec }) => {
 const portsOf = ({ ports = [] }: Container): string[] =>
   ports.flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []));
 
-const hostPorts: Judge = ({ containers }) => {
+const hostPorts: PodCheckFunction = ({ containers }) => {
   const names = namesOf(containers, (container) => portsOf(container).length > 0);
   if (names.length === 0) return undefined;
-  const ports = sortedOnce(containers.flatMap(portsOf));
+  const ports = sortedUnique(containers.flatMap(portsOf));
   const use = names.length === 1 ? 'uses' : 'use';
   return {
     reason: 'hostPort',
-    detail: `${named('container', names)} ${use} ${counted('hostPort', ports.length)} ${ports.join(', ')}`,
+    detail: `${named('container', names)} ${use} ${pluralize('hostPort', ports.length)} ${ports.join(', ')}`,
   };
 };
 
@@ -33,12 +33,12 @@ function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Con
   return handlers.flatMap((handler) => [handler?.httpGet?.host || [], handler?.tcpSocket?.host || []].flat());
 }
 
-const probedHosts: Judge = ({ containers }) => {
-  const names = sortedOnce(namesOf(containers, (container) => hostsOf(container).length > 0));
+const probedHosts: PodCheckFunction = ({ containers }) => {
+  const names = sortedUnique(namesOf(containers, (container) => hostsOf(container).length > 0));
   if (names.length === 0) return undefined;
-  const hosts = sortedOnce(containers.flatMap(hostsOf));
+  const hosts = sortedUnique(containers.flatMap(hostsOf));
   const use = names.length === 1 ? 'uses' : 'use';
-  const what = counted('probe or lifecycle host', hosts.length);
+  const what = pluralize('probe or lifecycle host', hosts.length);
   return {
     reason: 'probe or lifecycle host',
     detail: `${named('container', names)} ${use} ${what} ${listed(hosts)}`,

@@ -1,31 +1,39 @@
 /** What gives a container more rights than its user has. */
-import { type Check, exceptOnWindows, exceptWithOwnUsers, type Judge, named, namesOf, settersOf } from './check.js';
-import { listed, sortedOnce } from './check.js';
+import {
+  type Check,
+  exceptOnWindows,
+  exceptInUserNamespace,
+  type PodCheckFunction,
+  named,
+  namesOf,
+  settersOf,
+} from './check.js';
+import { listed, sortedUnique } from './check.js';
 
-const privileged: Judge = ({ containers }) => {
+const privileged: PodCheckFunction = ({ containers }) => {
   const names = namesOf(containers, ({ securityContext }) => securityContext?.privileged === true);
   if (names.length === 0) return undefined;
   return { reason: 'privileged', detail: `${named('container', names)} must not set securityContext.privileged=true` };
 };
 
-const hostProcess: Judge = (pod) => {
+const hostProcess: PodCheckFunction = (pod) => {
   const setters = settersOf(pod, ({ windowsOptions }) => windowsOptions?.hostProcess === true);
   if (!setters) return undefined;
   return { reason: 'hostProcess', detail: `${setters} must not set securityContext.windowsOptions.hostProcess=true` };
 };
 
-const escalation: Judge = ({ containers }) => {
+const escalation: PodCheckFunction = ({ containers }) => {
   const names = namesOf(containers, ({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false);
   if (names.length === 0) return undefined;
   const detail = `${named('container', names)} must set securityContext.allowPrivilegeEscalation=false`;
   return { reason: 'allowPrivilegeEscalation != false', detail };
 };
 
-const procMount: Judge = ({ containers }) => {
+const procMount: PodCheckFunction = ({ containers }) => {
   const mountOf = ({ securityContext }: (typeof containers)[number]) => securityContext?.procMount ?? 'Default';
   const names = namesOf(containers, (container) => mountOf(container) !== 'Default');
   if (names.length === 0) return undefined;
-  const mounts = sortedOnce(containers.map(mountOf)).filter((mount) => mount !== 'Default');
+  const mounts = sortedUnique(containers.map(mountOf)).filter((mount) => mount !== 'Default');
   return {
     reason: 'procMount',
     detail: `${named('container', names)} must not set securityContext.procMount to ${listed(mounts)}`,
@@ -48,7 +56,7 @@ export const privilegeChecks: readonly Check[] = [
     level: 'baseline',
     since: [
       [0, procMount],
-      [35, exceptWithOwnUsers(procMount)],
+      [35, exceptInUserNamespace(procMount)],
     ],
   },
   { id: 'procMount_restricted', level: 'restricted', since: [[35, procMount]], replaces: 'procMount' },

@@ -2,15 +2,15 @@
 import { quoted } from '../../schemas/go/quote.js';
 import {
   type Check,
-  counted,
+  pluralize,
   exceptOnWindows,
-  type Judge,
+  type PodCheckFunction,
   listed,
   named,
   namesOf,
   type SecurityContext,
   settersOf,
-  sortedOnce,
+  sortedUnique,
   valuesIn,
 } from './check.js';
 
@@ -22,14 +22,14 @@ const isAllowedText = (profile: string): boolean =>
   profile === 'runtime/default' || profile === 'docker/default' || profile.startsWith('localhost/');
 
 /** Before there was a field. */
-const annotated: Judge = ({ annotations, containers }) => {
-  const keys = sortedOnce([OF_POD, ...containers.map(({ name }) => OF_CONTAINER + name)]);
+const annotated: PodCheckFunction = ({ annotations, containers }) => {
+  const keys = sortedUnique([OF_POD, ...containers.map(({ name }) => OF_CONTAINER + name)]);
   const forbidden = keys.flatMap((key) => {
     const profile = annotations[key];
     return profile === undefined || isAllowedText(profile) ? [] : [`${key}=${quoted(profile)}`];
   });
   if (forbidden.length === 0) return undefined;
-  return { reason, detail: `forbidden ${counted('annotation', forbidden.length)} ${forbidden.sort().join(', ')}` };
+  return { reason, detail: `forbidden ${pluralize('annotation', forbidden.length)} ${forbidden.sort().join(', ')}` };
 };
 
 /** The type of a profile that isn't allowed. */
@@ -39,14 +39,14 @@ function forbiddenType({ seccompProfile }: Partial<SecurityContext>): string | u
   return type === 'RuntimeDefault' || type === 'Localhost' ? undefined : type;
 }
 
-const explicit: Judge = (pod) => {
+const explicit: PodCheckFunction = (pod) => {
   const setters = settersOf(pod, (context) => forbiddenType(context) !== undefined);
   if (!setters) return undefined;
   const types = listed(valuesIn(pod, forbiddenType));
   return { reason, detail: `${setters} must not set securityContext.seccompProfile.type to ${types}` };
 };
 
-const missing: Judge = ({ spec, containers }) => {
+const missing: PodCheckFunction = ({ spec, containers }) => {
   if (spec.securityContext?.seccompProfile) return undefined;
   const silent = namesOf(containers, ({ securityContext }) => securityContext?.seccompProfile === undefined);
   if (silent.length === 0) return undefined;
@@ -54,7 +54,7 @@ const missing: Judge = ({ spec, containers }) => {
   return { reason, detail: `pod or ${named('container', silent)} ${wanted}` };
 };
 
-const restricted: Judge = (pod) => explicit(pod) ?? missing(pod);
+const restricted: PodCheckFunction = (pod) => explicit(pod) ?? missing(pod);
 
 export const seccompChecks: readonly Check[] = [
   {

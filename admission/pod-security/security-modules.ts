@@ -1,6 +1,14 @@
 /** AppArmor and SELinux stay as the node has them. */
 import { quoted } from '../../schemas/go/quote.js';
-import { type Check, counted, type Judge, listed, type SecurityContext, settersOf, valuesIn } from './check.js';
+import {
+  type Check,
+  pluralize,
+  type PodCheckFunction,
+  listed,
+  type SecurityContext,
+  settersOf,
+  valuesIn,
+} from './check.js';
 
 const APPARMOR = 'container.apparmor.security.beta.kubernetes.io/';
 
@@ -14,17 +22,17 @@ function forbiddenProfile({ appArmorProfile }: Partial<SecurityContext>): string
 const isAllowedText = (profile: string): boolean =>
   profile === '' || profile === 'runtime/default' || profile.startsWith('localhost/');
 
-const appArmor: Judge = (pod) => {
+const appArmor: PodCheckFunction = (pod) => {
   const setters = settersOf(pod, (context) => forbiddenProfile(context) !== undefined) ?? [];
   const annotations = Object.entries(pod.annotations)
     .filter(([key, profile]) => key.startsWith(APPARMOR) && !isAllowedText(profile))
     .map(([key, profile]) => `${key}=${quoted(profile)}`)
     .sort();
-  const all = [setters, annotations.length > 0 ? counted('annotation', annotations.length) : []].flat();
+  const all = [setters, annotations.length > 0 ? pluralize('annotation', annotations.length) : []].flat();
   if (all.length === 0) return undefined;
   const values = [...valuesIn(pod, forbiddenProfile), ...annotations];
   return {
-    reason: counted('forbidden AppArmor profile', values.length),
+    reason: pluralize('forbidden AppArmor profile', values.length),
     detail: `${all.join(' and ')} must not set AppArmor profile type to ${listed(values)}`,
   };
 };
@@ -32,7 +40,7 @@ const appArmor: Judge = (pod) => {
 const TYPES: readonly string[] = ['', 'container_t', 'container_init_t', 'container_kvm_t'];
 
 const seLinux =
-  (allowed: readonly string[]): Judge =>
+  (allowed: readonly string[]): PodCheckFunction =>
   (pod) => {
     const typeOf = ({ seLinuxOptions }: Partial<SecurityContext>) => {
       const type = seLinuxOptions?.type ?? '';
@@ -46,7 +54,7 @@ const seLinux =
     if (!setters) return undefined;
     const types = valuesIn(pod, typeOf);
     const faults = [
-      ...(types.length > 0 ? [`${counted('type', types.length)} ${listed(types)}`] : []),
+      ...(types.length > 0 ? [`${pluralize('type', types.length)} ${listed(types)}`] : []),
       ...(['user', 'role'] as const)
         .filter((field) => settersOf(pod, has(field)))
         .map((field) => `${field} may not be set`),

@@ -1,5 +1,5 @@
 /** Which settings of the kernel pods may change: those that concern nobody else on the node. */
-import type { Check, Judge } from './check.js';
+import type { Check, PodCheckFunction } from './check.js';
 
 const SAFE = [
   'kernel.shm_rmid_forced',
@@ -14,7 +14,7 @@ const SAFE_29 = [...SAFE_27, ...KEEPALIVE, 'net.ipv4.tcp_fin_timeout'];
 const SAFE_32 = [...SAFE_29, 'net.ipv4.tcp_rmem', 'net.ipv4.tcp_wmem'];
 
 const beyond =
-  (safe: readonly string[]): Judge =>
+  (safe: readonly string[]): PodCheckFunction =>
   ({ spec }) => {
     const names = (spec.securityContext?.sysctls ?? []).map(({ name }) => name).filter((name) => !safe.includes(name));
     return names.length > 0 ? { reason: 'forbidden sysctls', detail: names.join(', ') } : undefined;

@@ -1,7 +1,7 @@
 /** Containers don't run as root. */
-import { type Check, exceptWithOwnUsers, type Judge, named, namesOf, settersOf } from './check.js';
+import { type Check, exceptInUserNamespace, type PodCheckFunction, named, namesOf, settersOf } from './check.js';
 
-const nonRoot: Judge = (pod) => {
+const nonRoot: PodCheckFunction = (pod) => {
   const reason = 'runAsNonRoot != true';
   const setters = settersOf(pod, ({ runAsNonRoot }) => runAsNonRoot === false);
   if (setters) return { reason, detail: `${setters} must not set securityContext.runAsNonRoot=false` };
@@ -11,7 +11,7 @@ const nonRoot: Judge = (pod) => {
   return { reason, detail: `pod or ${named('container', silent)} must set securityContext.runAsNonRoot=true` };
 };
 
-const userZero: Judge = (pod) => {
+const userZero: PodCheckFunction = (pod) => {
   const setters = settersOf(pod, ({ runAsUser }) => runAsUser === 0);
   return setters ? { reason: 'runAsUser=0', detail: `${setters} must not set runAsUser=0` } : undefined;
 };
@@ -22,7 +22,7 @@ export const userChecks: readonly Check[] = [
     level: 'restricted',
     since: [
       [0, nonRoot],
-      [35, exceptWithOwnUsers(nonRoot)],
+      [35, exceptInUserNamespace(nonRoot)],
     ],
   },
   {
@@ -30,7 +30,7 @@ export const userChecks: readonly Check[] = [
     level: 'restricted',
     since: [
       [23, userZero],
-      [35, exceptWithOwnUsers(userZero)],
+      [35, exceptInUserNamespace(userZero)],
     ],
   },
 ];

@@ -1,7 +1,7 @@
 /** What a pod does against a level of the Pod Security Standards, as a version of Kubernetes has it. A new check is a line in one of the tables below. */
 import type { KubeObject, PodTemplateSpec } from '../../schemas/meta/object.js';
 import { capabilityChecks } from './capabilities.js';
-import type { Check, JudgedPod, Judge, Violation } from './check.js';
+import type { Check, CheckedPod, PodCheckFunction, Violation } from './check.js';
 import { hostAccessChecks } from './host-access.js';
 import type { LevelVersion } from './policy-labels.js';
 import { privilegeChecks } from './privileges.js';
@@ -32,9 +32,9 @@ function placeOf({ level, id }: Check): string {
 /** Later versions judge as this one does. */
 const NEWEST = Math.max(...CHECKS.flatMap(({ since }) => since.map(([minor]) => minor)));
 
-const judges = new Map<string, readonly Judge[]>();
+const judges = new Map<string, readonly PodCheckFunction[]>();
 
-function judgesOf({ level, version }: LevelVersion): readonly Judge[] {
+function judgesOf({ level, version }: LevelVersion): readonly PodCheckFunction[] {
   const minor = version === 'latest' ? NEWEST : Math.min(NEWEST, Number(version.slice('v1.'.length)));
   const key = `${level} ${minor}`;
   let found = judges.get(key);
@@ -42,7 +42,7 @@ function judgesOf({ level, version }: LevelVersion): readonly Judge[] {
   return found;
 }
 
-function judgesAt(level: LevelVersion['level'], minor: number): readonly Judge[] {
+function judgesAt(level: LevelVersion['level'], minor: number): readonly PodCheckFunction[] {
   const judging = CHECKS.flatMap((check) => {
     const [, judge] = check.since.findLast(([from]) => from <= minor) ?? [];
     const isMeant = level === 'restricted' || level === check.level;
@@ -56,7 +56,7 @@ export function violationsOf(pod: Pick<KubeObject, 'spec'> | PodTemplateSpec, ag
   if (against.level === 'privileged') return [];
   const { spec = { containers: [] }, metadata } = pod as PodTemplateSpec;
   const { initContainers = [], containers, ephemeralContainers = [] } = spec;
-  const all = [...initContainers, ...containers, ...ephemeralContainers] as JudgedPod['containers'];
+  const all = [...initContainers, ...containers, ...ephemeralContainers] as CheckedPod['containers'];
   const judged = { annotations: metadata?.annotations ?? {}, spec, containers: all };
   return judgesOf(against).flatMap((judge) => judge(judged) ?? []);
 }

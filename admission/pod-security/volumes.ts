@@ -1,6 +1,6 @@
 /** Which kinds of volumes pods may bring along. */
 import type { Volume } from '../../schemas/meta/object.js';
-import { type Check, counted, type Judge, listed, named, sortedOnce } from './check.js';
+import { type Check, pluralize, type PodCheckFunction, listed, named, sortedUnique } from './check.js';
 
 const ALLOWED = [
   'configMap',
@@ -39,7 +39,7 @@ const RESTRICTED = [
   'storageos',
 ] as const;
 
-const hostPaths: Judge = ({ spec: { volumes = [] } }) => {
+const hostPaths: PodCheckFunction = ({ spec: { volumes = [] } }) => {
   const names = volumes.filter(({ hostPath }) => hostPath !== undefined).map(({ name }) => name);
   return names.length > 0 ? { reason: 'hostPath volumes', detail: named('volume', names) } : undefined;
 };
@@ -47,15 +47,15 @@ const hostPaths: Judge = ({ spec: { volumes = [] } }) => {
 const isAllowed = (volume: Volume): boolean => ALLOWED.some((type) => volume[type] !== undefined);
 const typeOf = (volume: Volume): string => RESTRICTED.find((type) => volume[type] !== undefined) ?? 'unknown';
 
-const restrictedTypes: Judge = ({ spec: { volumes = [] } }) => {
+const restrictedTypes: PodCheckFunction = ({ spec: { volumes = [] } }) => {
   const restricted = volumes.filter((volume) => !isAllowed(volume));
   if (restricted.length === 0) return undefined;
   const names = restricted.map(({ name }) => name);
-  const types = sortedOnce(restricted.map(typeOf));
+  const types = sortedUnique(restricted.map(typeOf));
   const use = names.length === 1 ? 'uses' : 'use';
   return {
     reason: 'restricted volume types',
-    detail: `${named('volume', names)} ${use} ${counted('restricted volume type', types.length)} ${listed(types)}`,
+    detail: `${named('volume', names)} ${use} ${pluralize('restricted volume type', types.length)} ${listed(types)}`,
   };
 };
 

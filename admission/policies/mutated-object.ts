@@ -1,11 +1,11 @@
 /** Applies one mutation: an ApplyConfiguration, which is merged as in server-side apply, or a JSON patch. */
-import { whyUntyped } from '../../schemas/apply/check-applied.js';
+import { findSchemaViolation } from '../../schemas/apply/check-applied.js';
 import { merged } from '../../schemas/apply/merge.js';
-import { partsOf, structureOf } from '../../schemas/apply/values.js';
-import { shownElement } from '../../schemas/apply/path-element.js';
+import { childrenOf, structureOf } from '../../schemas/apply/values.js';
+import { formatElement } from '../../schemas/apply/path-element.js';
 import { jsonOf } from '../../schemas/cel/values/json-of.js';
 import { ListValue } from '../../schemas/cel/values/list-value.js';
-import { MadeObject, MapValue } from '../../schemas/cel/values/map-value.js';
+import { LiteralObject, MapValue } from '../../schemas/cel/values/map-value.js';
 import type { Value } from '../../schemas/cel/values/value.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ValueSchema } from '../../schemas/meta/value-schema.js';
@@ -19,7 +19,7 @@ export class MutationError extends Error {}
 export function withParts(object: KubeObject, value: Value, schema: ValueSchema): KubeObject {
   checkNames(value, 'Object');
   const parts = { ...(jsonOf(value) as object), apiVersion: object.apiVersion, kind: object.kind };
-  const why = whyUntyped(parts, schema);
+  const why = findSchemaViolation(parts, schema);
   if (why) throw new MutationError(`error applying patch: failed to convert patch object to typed object: ${why}`);
   const atomic = [...atomicsIn(parts, schema, '')].join(', ');
   if (!atomic) return merged(object, parts, schema);
@@ -41,7 +41,7 @@ export function withPatch(object: KubeObject, value: Value): KubeObject {
 
 function checkPatchValue(operation: Value): void {
   const value = operation instanceof MapValue ? operation.find('value') : undefined;
-  if (value instanceof MadeObject) checkNames(value, value.typeName);
+  if (value instanceof LiteralObject) checkNames(value, value.typeName);
 }
 
 /**
@@ -51,7 +51,7 @@ function checkPatchValue(operation: Value): void {
 function checkNames(value: Value, path: string): void {
   if (value instanceof ListValue) for (let i = 0; i < value.size; i++) checkNames(value.at(i), path);
   if (!(value instanceof MapValue)) return;
-  const isMade = value instanceof MadeObject;
+  const isMade = value instanceof LiteralObject;
   if (isMade && value.typeName !== path) {
     const why = `unexpected type name "${value.typeName}", expected "${path}", which matches field name path from root Object type`;
     throw new MutationError(`type mismatch: ${why}`);
@@ -64,6 +64,6 @@ function checkNames(value: Value, path: string): void {
 function* atomicsIn(value: unknown, schema: ValueSchema, path: string): Generator<string> {
   if (typeof value !== 'object' || value === null) return;
   if (structureOf(value, schema) === 'whole') return void (yield path);
-  for (const [element, part, inner] of partsOf(value, schema))
-    yield* atomicsIn(part, inner, path + shownElement(element));
+  for (const [element, part, inner] of childrenOf(value, schema))
+    yield* atomicsIn(part, inner, path + formatElement(element));
 }

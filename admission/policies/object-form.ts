@@ -4,7 +4,7 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ValueSchema } from '../../schemas/meta/value-schema.js';
-import { structureOf } from '../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../schemas/openapi/structural.js';
 import { hasOwnKind, kindOf } from '../matching/write-names.js';
 import { MutationError } from './mutated-object.js';
 
@@ -22,7 +22,7 @@ export function formOf(version: KindDefinition, subresource: string): ObjectForm
     schema: valuesOf({ schema, ...(custom && { custom }) }),
     completed(before, after) {
       if (after === before) return before;
-      const { object, error } = custom?.prune(after) ?? structureOf(after, schema, 'Ignore');
+      const { object, error } = custom?.prune(after) ?? normalizeObject(after, schema, 'Ignore');
       if (error !== undefined) throw new MutationError(error);
       const complete = cloneJson(object) as KubeObject;
       if (!isOwn) version.applyDefaults(complete);

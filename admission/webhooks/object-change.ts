@@ -1,5 +1,5 @@
 /** Calls one mutating webhook and applies its patch. */
-import { flawOfSent } from '../../schemas/apply/managed-fields.js';
+import { findManagedFieldsError } from '../../schemas/apply/managed-fields.js';
 import { InternalError } from '../../schemas/errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -43,7 +43,9 @@ function withSoundManagers(patched: KubeObject, before: KubeObject, { warnings }
   const { managedFields, ...metadata } = patched.metadata;
   const former = before.metadata['managedFields'];
   const flaw =
-    Array.isArray(managedFields) && !deepEqual(managedFields, former) ? flawOfSent(managedFields) : undefined;
+    Array.isArray(managedFields) && !deepEqual(managedFields, former)
+      ? findManagedFieldsError(managedFields)
+      : undefined;
   if (flaw === undefined) return patched;
   warnings.push(`${BROKEN_MANAGERS}: ${flaw}`);
   return { ...patched, metadata: former === undefined ? metadata : { ...metadata, managedFields: former } };

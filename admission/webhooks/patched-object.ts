@@ -3,7 +3,7 @@ import { BadRequestError, InternalError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { structureOf } from '../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../schemas/openapi/structural.js';
 import { typeNamed } from '../../schemas/openapi/table.js';
 import { applyJsonPatch } from '../../schemas/patch/json-patch.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
@@ -56,5 +56,5 @@ function structured(value: KubeObject, definition: KindDefinition, subresource: 
   if (!isOwn && definition.custom) return definition.custom.prune(value);
   const schema = isOwn ? `io.k8s.api.${group.split('.')[0] || 'core'}.${version}.${kind}` : definition.schema;
   // The options of streams have no OpenAPI schema.
-  return typeNamed(schema) ? structureOf(value, schema, 'Ignore') : { object: value, error: undefined };
+  return typeNamed(schema) ? normalizeObject(value, schema, 'Ignore') : { object: value, error: undefined };
 }

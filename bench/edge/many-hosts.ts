@@ -1,6 +1,6 @@
 /** 5,000 hosts with certificates of their own: HAProxy's memory, and how long a change takes. */
-import type { EdgeFilters } from '../../networking/proxy/edge-filters.js';
-import type { EdgeHost, EdgeTable } from '../../networking/proxy/edge-table.js';
+import type { ProxyFilters } from '../../networking/proxy/proxy-filters.js';
+import type { VirtualHost, RoutingTable } from '../../networking/proxy/routing-table.js';
 import { certificateFor, type EdgeStand } from '../../test/harness/edge-stand.js';
 import { memoryOf } from '../harness/process-facts.js';
 
@@ -24,9 +24,9 @@ export async function manyHosts(
   const certificates = Object.fromEntries(
     Array.from({ length: count + 1 }, (_, i) => [`c${i}`, certificateFor(`h${i}.example`)] as const),
   );
-  const tableOf = (hosts: number, pools: number, filters?: EdgeFilters): EdgeTable => {
+  const tableOf = (hosts: number, pools: number, filters?: ProxyFilters): RoutingTable => {
     const names = Array.from({ length: hosts }, (_, i) => `h${i}.example`);
-    const served = names.map((name, i): EdgeHost => {
+    const served = names.map((name, i): VirtualHost => {
       const action = { kind: 'forward', targets: [{ weight: 1, pool: `p${i % pools}` }] } as const;
       const rule = { id: `r${i}`, source: 'Ingress/a/b', path: { kind: 'prefix', value: '/' }, action } as const;
       return { name, rules: [i === 0 && filters ? { ...rule, filters } : rule] };
@@ -46,7 +46,7 @@ export async function manyHosts(
       certificates: Object.fromEntries(Object.entries(certificates).slice(0, hosts)),
     };
   };
-  const timed = async (table: EdgeTable, expected: string): Promise<number> => {
+  const timed = async (table: RoutingTable, expected: string): Promise<number> => {
     const startMs = performance.now();
     const { applied } = await stand.serve(table);
     if (applied !== expected) throw new Error(`the change was ${applied}, not ${expected}`);

@@ -14,7 +14,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
-import type { Front } from '../../networking/services/fronts.js';
+import type { Frontend } from '../../networking/services/frontends.js';
 import { ClusterProcesses } from '../../test/harness/cluster-processes.js';
 import { ModelledRules, noPrograms } from '../../test/simulation/modelled-services.js';
 import { targetOf } from '../harness/kubeconfig.js';
@@ -54,17 +54,17 @@ class TimedRules extends ModelledRules {
     super();
   }
 
-  override async load(fronts: readonly Front[]): Promise<void> {
+  override async load(fronts: readonly Frontend[]): Promise<void> {
     await this.real?.load(fronts);
     this.#note(fronts);
   }
 
-  override async change(fronts: readonly Front[], gone: readonly Front[]): Promise<void> {
+  override async change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
     await this.real?.change(fronts, gone);
     this.#note(fronts);
   }
 
-  #note(fronts: readonly Front[]): void {
+  #note(fronts: readonly Frontend[]): void {
     if (fronts.some(({ ends }) => ends.some(({ address }) => address === wanted)))
       seen.set(this.node, performance.now());
   }

@@ -1,7 +1,7 @@
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { parseIp } from '../../schemas/go/ip-address.js';
-import { balancerPoolOf } from '../../schemas/addresses/balancer-pool.js';
+import { parseBalancerPool } from '../../schemas/addresses/balancer-pool.js';
 
 export type SharedAddresses = Pick<Fleet, 'storeAddress' | 'apiAddress'>;
 
@@ -14,7 +14,7 @@ export const entriesOf = ({ storeAddress, apiAddress }: SharedAddresses): (reado
 /** Returns one line for each control-plane address that the load balancer pool could assign to a Service. Pure. */
 export function poolProblems(fleet: Fleet, flags: SettingFlags): readonly string[] {
   const text = flags['--load-balancer-pool']?.at(-1);
-  const pool = text === undefined ? [] : balancerPoolOf(text);
+  const pool = text === undefined ? [] : parseBalancerPool(text);
   if (typeof pool === 'string') return [pool];
   const machines = fleet.controlMachines.map(({ name, address }) => [`the address of ${name},`, address] as const);
   return [...entriesOf(fleet), ...machines].flatMap(([what, address]) => {

@@ -1,5 +1,5 @@
 /** OpenID Connect discovery, which lets other systems verify service account tokens themselves. */
-import { hostOfAuthority, isWildcardHost } from '../../schemas/addresses/listen-address.js';
+import { parseHost, isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import type { ApiRequest, ApiResponse } from '../api-request.js';
 import { bytesResponse } from '../respond.js';
 
@@ -19,7 +19,7 @@ export const KEYS_PATH = '/openid/v1/jwks';
 function dialledAddress({ headers }: ApiRequest): string | undefined {
   const authority = headers[':authority'] ?? headers['host'];
   if (typeof authority !== 'string') return undefined;
-  return isWildcardHost(hostOfAuthority(authority) ?? '') ? undefined : authority;
+  return isWildcardHost(parseHost(authority) ?? '') ? undefined : authority;
 }
 
 /** `advertised` is the server's `host:port`, for requests that name no usable host. */

@@ -4,8 +4,8 @@
  */
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { isBundledDefinition, isGatewayApiDefinitionName } from '../../schemas/apply/bundled-definitions.js';
-import { managedOfText } from '../../schemas/apply/managed-fields.js';
-import { managersOfNew } from '../../schemas/apply/managers.js';
+import { parseManagedFields } from '../../schemas/apply/managed-fields.js';
+import { managedFieldsForCreate } from '../../schemas/apply/managers.js';
 import { AlreadyExistsError, NotFoundError } from '../../schemas/errors.js';
 import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
@@ -29,7 +29,7 @@ async function unusedDefinition({ parts }: ResourceCall, name: string): Promise<
   await definitions.fresh();
   const entry = definitions.get(name);
   if (!entry || entry.object.metadata.deletionTimestamp) return undefined;
-  if (!isBundledDefinition(entry.object, managedOfText(readManagedFields(entry.bytes)))) return undefined;
+  if (!isBundledDefinition(entry.object, parseManagedFields(readManagedFields(entry.bytes)))) return undefined;
   const isEstablished = (entry.object['status']?.conditions ?? []).length > 0;
   if (!parts.catalog.customType(name)) return isEstablished ? undefined : entry.object;
   const objects = await parts.caches.of(name);
@@ -71,7 +71,7 @@ export async function createOrTakeOver(
     const { uid, resourceVersion } = bundled.metadata;
     const object = { ...draft, metadata: { ...draft.metadata, uid, resourceVersion } } as KubeObject;
     definition.applyDefaults(object);
-    const managers = managersOfNew(
+    const managers = managedFieldsForCreate(
       object,
       { ...options, object },
       undefined,

@@ -1,16 +1,16 @@
 /** Resolves the client certificate that a Gateway presents to backends (GEP-3155). */
-import type { PlannedPool } from '../proxy/edge-plan.js';
-import type { EdgeCertificate, EdgeTarget } from '../proxy/edge-table.js';
+import type { PlannedPool } from '../proxy/routing-plan.js';
+import type { ProxyCertificate, WeightedTarget } from '../proxy/routing-table.js';
 import { GATEWAY_GROUP, type GatewayItem } from '../../schemas/messages/gateway-objects.js';
 import { type GatewaySources, isGranted, namespaceOf } from './gateway-sources.js';
 import type { RankedRule } from './precedence.js';
 
 export type BackendCertificate =
-  | { readonly certificate: EdgeCertificate & { readonly id: string } }
+  | { readonly certificate: ProxyCertificate & { readonly id: string } }
   | { readonly flaw: { readonly reason: string; readonly message: string } };
 
 /** Returns undefined if the Gateway specifies none. */
-export function backendCertificate(
+export function resolveBackendCertificate(
   { grants, secrets }: GatewaySources,
   key: string,
   { tls }: GatewayItem,
@@ -39,7 +39,7 @@ export function withCertificate(
 ): { readonly rules: readonly RankedRule[]; readonly pools: Readonly<Record<string, PlannedPool>> } {
   const mark = certificate.slice(0, 8);
   const own: Record<string, PlannedPool> = {};
-  const targetOf = (target: EdgeTarget): EdgeTarget => {
+  const targetOf = (target: WeightedTarget): WeightedTarget => {
     const pool = 'pool' in target ? pools[target.pool] : undefined;
     if (!('pool' in target) || !pool?.trust) return target;
     const id = `${target.pool}.${mark}`;

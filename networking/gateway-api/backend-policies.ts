@@ -1,7 +1,7 @@
 /** Selects the BackendTLSPolicy for each Service port, and computes the status of each policy. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { EdgeTrust } from '../proxy/edge-pool.js';
-import { isHostName } from '../proxy/edge-texts.js';
+import type { BackendTls } from '../proxy/backend-pool.js';
+import { isHostName } from '../proxy/safe-strings.js';
 import {
   type ConditionCause,
   GATEWAY_GROUP,
@@ -10,7 +10,7 @@ import {
 } from '../../schemas/messages/gateway-objects.js';
 import { byAge, type GatewaySources, namespaceOf } from './gateway-sources.js';
 import { conditionUnless, describeIgnored } from './route-conditions.js';
-import { type TrustedAuthorities, trustedAuthorities } from './trusted-authorities.js';
+import { type ResolvedCaBundle, resolveCaBundle } from './ca-bundle-refs.js';
 
 export interface PolicyStatus {
   /** The Gateways that route to one of the policy's Services. */
@@ -20,12 +20,12 @@ export interface PolicyStatus {
 
 interface Policy {
   readonly item: PolicyItem;
-  readonly authorities: TrustedAuthorities;
+  readonly authorities: ResolvedCaBundle;
   readonly invalid: ConditionCause | undefined;
   readonly missingTarget: ConditionCause | undefined;
   readonly gateways: Set<ObjectKey>;
   /** An older policy has one of the same targets. */
-  isLate: boolean;
+  isConflicted: boolean;
 }
 
 export class BackendPolicies {
@@ -38,24 +38,24 @@ export class BackendPolicies {
     for (const [key, item] of [...sources.policies].sort(byAge)) {
       const namespace = namespaceOf(key);
       const from = { group: GATEWAY_GROUP, kind: 'BackendTLSPolicy', namespace };
-      const authorities = trustedAuthorities(sources, from, item.validation.caCertificateRefs);
+      const authorities = resolveCaBundle(sources, from, item.validation.caCertificateRefs);
       const [invalid, missingTarget] = [validatePolicy(item, authorities), findMissingPort(sources, namespace, item)];
-      const policy: Policy = { item, authorities, invalid, missingTarget, gateways: new Set(), isLate: false };
+      const policy: Policy = { item, authorities, invalid, missingTarget, gateways: new Set(), isConflicted: false };
       this.#policies.set(key, policy);
       for (const { group = '', kind, name, sectionName } of item.targetRefs)
-        if (group === '' && kind === 'Service') this.#aim(policy, `${namespace}/${name}`, sectionName);
+        if (group === '' && kind === 'Service') this.#addTarget(policy, `${namespace}/${name}`, sectionName);
     }
   }
 
-  #aim(policy: Policy, service: ObjectKey, port: string | undefined): void {
+  #addTarget(policy: Policy, service: ObjectKey, port: string | undefined): void {
     const target = port === undefined ? service : `${service}:${port}`;
-    if (this.#byTarget.has(target)) policy.isLate = true;
+    if (this.#byTarget.has(target)) policy.isConflicted = true;
     else this.#byTarget.set(target, policy);
     this.#byService.set(service, [...(this.#byService.get(service) ?? []), policy]);
   }
 
   /** Returns undefined if no policy applies, and `invalid` if the policy cannot be used to verify endpoints. */
-  trustOf(service: ObjectKey, port: string): EdgeTrust | 'invalid' | undefined {
+  trustOf(service: ObjectKey, port: string): BackendTls | 'invalid' | undefined {
     const policy = this.#byTarget.get(`${service}:${port}`) ?? this.#byTarget.get(service);
     if (!policy) return undefined;
     const { hostname, subjectAltNames = [] } = policy.item.validation;
@@ -71,7 +71,7 @@ export class BackendPolicies {
   }
 
   /** Records that a route of the Gateway targets the Service. */
-  note(service: ObjectKey, gateway: ObjectKey): void {
+  recordGateway(service: ObjectKey, gateway: ObjectKey): void {
     for (const { gateways } of this.#byService.get(service) ?? []) gateways.add(gateway);
   }
 
@@ -85,7 +85,7 @@ export class BackendPolicies {
   }
 }
 
-function validatePolicy({ validation }: PolicyItem, { pem, flaw }: TrustedAuthorities): ConditionCause | undefined {
+function validatePolicy({ validation }: PolicyItem, { pem, flaw }: ResolvedCaBundle): ConditionCause | undefined {
   const { hostname, wellKnownCACertificates: wellKnown } = validation;
   if (!isHostName(hostname)) return { reason: 'Invalid', message: 'validation.hostname is not a valid hostname' };
   if (wellKnown && wellKnown !== 'System')
@@ -111,7 +111,13 @@ function findMissingPort(
   );
 }
 
-function conditionsOf({ item, isLate, invalid, missingTarget, authorities: { flaw } }: Policy): GatewayCondition[] {
+function conditionsOf({
+  item,
+  isConflicted,
+  invalid,
+  missingTarget,
+  authorities: { flaw },
+}: Policy): GatewayCondition[] {
   const conflict = { reason: 'Conflicted', message: 'an older BackendTLSPolicy has the same target' };
   const unresolved = flaw && {
     reason: flaw.kind === 'kind' ? 'InvalidKind' : 'InvalidCACertificateRef',
@@ -119,7 +125,7 @@ function conditionsOf({ item, isLate, invalid, missingTarget, authorities: { fla
   };
   const ignored = describeIgnored(Object.keys(item.options ?? {}).map((name) => `spec.options[${name}]`));
   return [
-    conditionUnless('Accepted', isLate ? conflict : (invalid ?? missingTarget), ignored),
+    conditionUnless('Accepted', isConflicted ? conflict : (invalid ?? missingTarget), ignored),
     conditionUnless('ResolvedRefs', unresolved),
   ];
 }

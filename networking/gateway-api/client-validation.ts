@@ -8,7 +8,7 @@ import {
   type GatewayListener,
 } from '../../schemas/messages/gateway-objects.js';
 import { type GatewaySources, namespaceOf } from './gateway-sources.js';
-import { trustedAuthorities } from './trusted-authorities.js';
+import { resolveCaBundle } from './ca-bundle-refs.js';
 
 const FALLBACK = 'AllowInsecureFallback';
 const reasons = {
@@ -17,7 +17,7 @@ const reasons = {
   forbidden: 'RefNotPermitted',
 } as const;
 
-export interface AskedClients {
+export interface ResolvedClientValidation {
   /** The CA certificates, in PEM, that clients are verified against. Absent: all clients are admitted. */
   readonly clients?: string;
   /** Like `clients`, but clients without a valid certificate are admitted too. */
@@ -36,19 +36,19 @@ export const isInsecure = (gateway: Pick<GatewayItem, 'tls'>): boolean =>
   validationsOf(gateway).some((one) => one?.mode === FALLBACK);
 
 /** A per-port setting overrides the default. */
-export function askedClients(
+export function resolveClientValidation(
   sources: GatewaySources,
   gateway: ObjectKey,
   { tls }: GatewayItem,
   { port, protocol }: GatewayListener,
-): AskedClients {
+): ResolvedClientValidation {
   if (protocol !== 'HTTPS') return {};
-  const { default: usual, perPort = [] } = tls?.frontend ?? {};
+  const { default: fallback, perPort = [] } = tls?.frontend ?? {};
   const own = perPort.find((one) => one.port === port);
-  const validation = own ? own.tls?.validation : usual?.validation;
+  const validation = own ? own.tls?.validation : fallback?.validation;
   if (!validation) return {};
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(gateway) };
-  const { pem, flaw } = trustedAuthorities(sources, from, validation.caCertificateRefs);
+  const { pem, flaw } = resolveCaBundle(sources, from, validation.caCertificateRefs);
   return {
     ...(pem && (validation.mode === FALLBACK ? { invited: pem } : { clients: pem })),
     ...(flaw && { unresolved: { reason: reasons[flaw.kind], message: flaw.message } }),

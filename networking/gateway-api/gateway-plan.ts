@@ -1,15 +1,15 @@
 /** Compiles Gateways and their routes into a routing plan, together with the data for their statuses. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { EdgePlan, PlannedPool } from '../proxy/edge-plan.js';
+import type { RoutingPlan, PlannedPool } from '../proxy/routing-plan.js';
 import type {
-  EdgeCertificate,
-  EdgeHost,
-  EdgeListener,
-  EdgeRule,
-  EdgeServerName,
-  EdgeTarget,
-} from '../proxy/edge-table.js';
-import { type BackendCertificate, backendCertificate, withCertificate } from './backend-certificate.js';
+  ProxyCertificate,
+  VirtualHost,
+  ProxyListener,
+  ProxyRule,
+  ServerName,
+  WeightedTarget,
+} from '../proxy/routing-table.js';
+import { type BackendCertificate, resolveBackendCertificate, withCertificate } from './backend-certificate.js';
 import { BackendPolicies, type PolicyStatus } from './backend-policies.js';
 import { isInsecure } from './client-validation.js';
 import {
@@ -19,12 +19,12 @@ import {
   type ParentReference,
   type RouteItem,
 } from '../../schemas/messages/gateway-objects.js';
-import { wireOf } from './gateway-places.js';
+import { wireProtocolOf } from './gateway-addresses.js';
 import { byAge, type GatewaySources, isAllowed, namespaceOf } from './gateway-sources.js';
-import { common, takersOf } from '../proxy/hostnames.js';
+import { intersectHostnames, matchingPatterns } from '../proxy/hostnames.js';
 import { type OwnSet, ownGateways, ownSets } from './listener-sets.js';
-import { isServed, type SeenListener, seenListeners } from './listeners.js';
-import { type RankedRule, sortByPrecedence, unshadowed } from './precedence.js';
+import { isServed, type ResolvedListener, resolveListeners } from './listeners.js';
+import { type RankedRule, sortByPrecedence, dropShadowedRules } from './precedence.js';
 import { isInvalid, routeConditions } from './route-conditions.js';
 import { compileRoute } from './route-rules.js';
 
@@ -33,11 +33,11 @@ export interface ParentStatus {
   readonly conditions: readonly GatewayCondition[];
 }
 
-export interface GatewayPlan extends EdgePlan {
+export interface GatewayPlan extends RoutingPlan {
   readonly gateways: ReadonlyMap<ObjectKey, OwnGateway>;
   readonly sets: ReadonlyMap<ObjectKey, OwnSet>;
   readonly policies: ReadonlyMap<ObjectKey, PolicyStatus>;
-  readonly listenersSeen: readonly (SeenListener & { readonly attachedRoutes: number })[];
+  readonly resolvedListeners: readonly (ResolvedListener & { readonly attachedRoutes: number })[];
   /** The route statuses for parents that Troupe serves, keyed by `HTTPRoute/namespace/name`. */
   readonly parents: ReadonlyMap<string, readonly ParentStatus[]>;
 }
@@ -53,22 +53,22 @@ export interface OwnGateway {
 /** The rules attached to one listener, by hostname. */
 type Attached = Map<string, RankedRule[]>;
 
-export function gatewayPlan(sources: GatewaySources): GatewayPlan {
+export function planGateways(sources: GatewaySources): GatewayPlan {
   const sets = ownSets(sources);
-  const listeners = seenListeners(sources, sets);
+  const listeners = resolveListeners(sources, sets);
   const policies = new BackendPolicies(sources);
   const gateways = new Map(
     ownGateways(sources).map(([key, item]): [ObjectKey, OwnGateway] => [
       key,
-      { backendCertificate: backendCertificate(sources, key, item), isInsecure: isInsecure(item) },
+      { backendCertificate: resolveBackendCertificate(sources, key, item), isInsecure: isInsecure(item) },
     ]),
   );
   const owners = new Set([
     ...Array.from(gateways.keys(), (key) => `Gateway/${key}`),
     ...Array.from(sets.keys(), (key) => `ListenerSet/${key}`),
   ]);
-  const attached = new Map(listeners.map((one): [SeenListener, Attached] => [one, new Map()]));
-  const counts = new Map<SeenListener, Set<string>>();
+  const attached = new Map(listeners.map((one): [ResolvedListener, Attached] => [one, new Map()]));
+  const counts = new Map<ResolvedListener, Set<string>>();
   const parents = new Map<string, ParentStatus[]>();
   const pools: Record<string, PlannedPool> = {};
   for (const [name, route] of [...sources.routes].sort(byAge)) {
@@ -77,7 +77,7 @@ export function gatewayPlan(sources: GatewaySources): GatewayPlan {
     if (own.length === 0) continue;
     const context = { sources, policies, key, kind: route.kind };
     const compiled = compileRoute({ ...context, terminatesTls: false }, route);
-    const compileFor = ({ listener }: SeenListener) =>
+    const compileFor = ({ listener }: ResolvedListener) =>
       listener.protocol === 'TLS' && listener.tls?.mode !== 'Passthrough'
         ? compileRoute({ ...context, terminatesTls: true }, route)
         : compiled;
@@ -88,7 +88,7 @@ export function gatewayPlan(sources: GatewaySources): GatewayPlan {
       for (const [listener, hosts] of found) {
         const read = compileFor(listener);
         if (read.unresolved.length > 0) reported = read;
-        for (const service of servicesOf(key, route)) policies.note(service, listener.gateway);
+        for (const service of servicesOf(key, route)) policies.recordGateway(service, listener.gateway);
         const shown = gateways.get(listener.gateway)?.backendCertificate;
         const own =
           shown && 'certificate' in shown ? withCertificate(read.rules, read.pools, shown.certificate.id) : read;
@@ -108,16 +108,16 @@ export function gatewayPlan(sources: GatewaySources): GatewayPlan {
   );
   const certificates = [...served.flatMap((one) => one.certificates), ...shown];
   return {
-    listeners: Array.from(Map.groupBy(served, placeOf).values(), (all) => tableListener(all, attached)),
+    listeners: Array.from(Map.groupBy(served, socketAddressOf).values(), (all) => tableListener(all, attached)),
     pools,
     certificates: Object.fromEntries(
-      certificates.map(({ id, chain, key }): [string, EdgeCertificate] => [id, { chain, key }]),
+      certificates.map(({ id, chain, key }): [string, ProxyCertificate] => [id, { chain, key }]),
     ),
     notes: [],
     gateways,
     sets,
     policies: policies.statuses,
-    listenersSeen: listeners.map((one) => ({ ...one, attachedRoutes: counts.get(one)?.size ?? 0 })),
+    resolvedListeners: listeners.map((one) => ({ ...one, attachedRoutes: counts.get(one)?.size ?? 0 })),
     parents,
   };
 }
@@ -138,11 +138,11 @@ function ownerOf(
 /** Returns the listeners that accept the route, each with the intersection of its hostname and the route's. */
 function hostsFor(
   { labelsOf }: GatewaySources,
-  listeners: readonly SeenListener[],
+  listeners: readonly ResolvedListener[],
   parent: ParentReference,
   key: ObjectKey,
   { kind, hostnames }: RouteItem,
-): Map<SeenListener, readonly string[]> | ConditionCause {
+): Map<ResolvedListener, readonly string[]> | ConditionCause {
   const { sectionName, port } = parent;
   const named = listeners.filter(
     ({ owner, listener }) =>
@@ -159,30 +159,32 @@ function hostsFor(
   if (open.length === 0)
     return { reason: 'NotAllowedByListeners', message: 'no listener allows routes of this kind from this namespace' };
   const hosts = open.map((one) => {
-    const all = (hostnames.length > 0 ? hostnames : ['']).flatMap((name) => common(name, one.hostname) ?? []);
+    const all = (hostnames.length > 0 ? hostnames : ['']).flatMap(
+      (name) => intersectHostnames(name, one.hostname) ?? [],
+    );
     return [one, [...new Set(all)]] as const;
   });
-  const fitting = hosts.filter(([, all]) => all.length > 0);
-  return fitting.length > 0
-    ? new Map(fitting)
+  const matching = hosts.filter(([, all]) => all.length > 0);
+  return matching.length > 0
+    ? new Map(matching)
     : { reason: 'NoMatchingListenerHostname', message: "no listener matches any of the route's hostnames" };
 }
 
-const placeOf = ({ address = '', listener }: SeenListener): string => `${address} ${listener.port}`;
+const socketAddressOf = ({ address = '', listener }: ResolvedListener): string => `${address} ${listener.port}`;
 
 /** Returns the id of the routing table listener that serves a Gateway's listener. */
-export const listenerIdOf = ({ address, listener: { protocol, port } }: SeenListener): string =>
-  [wireOf(protocol).toLowerCase(), port, ...(address ? [address] : [])].join('-');
+export const listenerIdOf = ({ address, listener: { protocol, port } }: ResolvedListener): string =>
+  [wireProtocolOf(protocol).toLowerCase(), port, ...(address ? [address] : [])].join('-');
 
 /** Merges the Gateway listeners that share an address and port into one. */
 function tableListener(
-  listeners: readonly SeenListener[],
-  attached: ReadonlyMap<SeenListener, Attached>,
-): EdgeListener {
+  listeners: readonly ResolvedListener[],
+  attached: ReadonlyMap<ResolvedListener, Attached>,
+): ProxyListener {
   const [first] = listeners;
   const { address, listener } = first!;
   const { port } = listener;
-  const protocol = wireOf(listener.protocol);
+  const protocol = wireProtocolOf(listener.protocol);
   const at = { id: listenerIdOf(first!), port, ...(address && { address }) };
   if (protocol === 'TCP')
     return { ...at, serves: { protocol: 'TCP', targets: targetsOf(attached.get(first!)!.get('')) } };
@@ -190,8 +192,8 @@ function tableListener(
   const names = new Set(ofRequests.flatMap((one) => [one.hostname, ...attached.get(one)!.keys()]));
   const hosts = Array.from(names, (name) => hostOf(name, ofRequests, attached));
   if (protocol === 'HTTP') return { ...at, serves: { protocol: 'HTTP', hosts } };
-  const ended = ofRequests.map(
-    ({ hostname, certificates, clients, invited }): EdgeServerName => ({
+  const terminated = ofRequests.map(
+    ({ hostname, certificates, clients, invited }): ServerName => ({
       ...nameOf(hostname),
       mode: 'http',
       certificates: certificates.map(({ id }) => id),
@@ -202,13 +204,13 @@ function tableListener(
   );
   const passed = listeners
     .filter((one) => !ofRequests.includes(one))
-    .flatMap((one) => passedNames(one, attached.get(one)!));
+    .flatMap((one) => tlsRouteNames(one, attached.get(one)!));
   const otherNames = ofRequests.some(({ hostname }) => hostname === '') ? 'serve' : 'refuse';
-  return { ...at, serves: { protocol: 'TLS', names: [...ended, ...passed], hosts, otherNames } };
+  return { ...at, serves: { protocol: 'TLS', names: [...terminated, ...passed], hosts, otherNames } };
 }
 
 /** Only the oldest route receives connections. */
-function targetsOf(rules: readonly EdgeRule[] = []): readonly EdgeTarget[] {
+function targetsOf(rules: readonly ProxyRule[] = []): readonly WeightedTarget[] {
   const action = rules[0]?.action;
   return action?.kind === 'forward' ? action.targets : [];
 }
@@ -216,7 +218,7 @@ function targetsOf(rules: readonly EdgeRule[] = []): readonly EdgeTarget[] {
 /**
  * A name that matches the listener but none of its routes has no target. It does not fall through to other listeners.
  */
-function passedNames({ hostname, listener, certificates }: SeenListener, attached: Attached): EdgeServerName[] {
+function tlsRouteNames({ hostname, listener, certificates }: ResolvedListener, attached: Attached): ServerName[] {
   const isPassed = listener.tls?.mode === 'Passthrough';
   return Array.from(new Set([hostname, ...attached.keys()]), (name) => ({
     ...nameOf(name),
@@ -234,12 +236,12 @@ const nameOf = (name: string) => ({ name, ...(name.startsWith('*') && { labels: 
  */
 function hostOf(
   name: string,
-  listeners: readonly SeenListener[],
-  attached: ReadonlyMap<SeenListener, Attached>,
-): EdgeHost {
-  const takers = takersOf(name);
-  const hostname = takers.find((taker) => listeners.some((one) => one.hostname === taker))!;
+  listeners: readonly ResolvedListener[],
+  attached: ReadonlyMap<ResolvedListener, Attached>,
+): VirtualHost {
+  const patterns = matchingPatterns(name);
+  const hostname = patterns.find((pattern) => listeners.some((one) => one.hostname === pattern))!;
   const owner = listeners.find((one) => one.hostname === hostname)!;
-  const groups = takers.map((taker) => sortByPrecedence(attached.get(owner)!.get(taker) ?? []));
-  return { ...nameOf(name), scope: hostname || '*', rules: unshadowed(groups.flat()) };
+  const groups = patterns.map((pattern) => sortByPrecedence(attached.get(owner)!.get(pattern) ?? []));
+  return { ...nameOf(name), scope: hostname || '*', rules: dropShadowedRules(groups.flat()) };
 }

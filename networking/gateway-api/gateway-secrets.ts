@@ -16,10 +16,10 @@ export const gatewaySecrets = (key: ObjectKey, { listeners, ...more }: GatewayIt
   ...keysOf(key, 'tls' in more ? [more.tls?.backend?.clientCertificateRef] : []),
 ];
 
-export const gatewayAuthorities = (key: ObjectKey, { tls }: Pick<GatewayItem, 'tls'>): ObjectKey[] =>
+export const gatewayCaConfigMaps = (key: ObjectKey, { tls }: Pick<GatewayItem, 'tls'>): ObjectKey[] =>
   [tls?.frontend?.default, ...(tls?.frontend?.perPort ?? []).map((one) => one.tls)].flatMap((one) =>
     keysOf(key, one?.validation?.caCertificateRefs),
   );
 
-export const policyAuthorities = (key: ObjectKey, { validation }: PolicyItem): ObjectKey[] =>
+export const policyCaConfigMaps = (key: ObjectKey, { validation }: PolicyItem): ObjectKey[] =>
   keysOf(key, validation.caCertificateRefs);

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { controllerRef, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';
 import { GATEWAY_BALANCER, isInPool, type PoolSpan } from '../../schemas/addresses/balancer-pool.js';
 import { GATEWAY_GROUP, type GatewayItem } from '../../schemas/messages/gateway-objects.js';
-import { type GatewayPlace, hasSpares, valuesOf } from './gateway-places.js';
+import { type AddressAssignment, hasSpareAddresses, requestedAddresses } from './gateway-addresses.js';
 import { namespaceOf } from './gateway-sources.js';
 
 const NAME_LABEL = `${GATEWAY_GROUP}/gateway-name`;
@@ -32,7 +32,7 @@ export interface PoolNeed {
   /** The addresses at which clients reach the nodes. */
   readonly addresses: readonly string[];
   /** The address assignments of the Gateway's listeners. */
-  readonly places: readonly GatewayPlace[];
+  readonly places: readonly AddressAssignment[];
   /** The Gateway's Service is already a LoadBalancer. */
   readonly isPooled: boolean;
 }
@@ -42,11 +42,11 @@ export interface PoolNeed {
  * address after the conflict is resolved, since DNS records may point to it by then.
  */
 export function needsPool({ wanted }: GatewayItem, { pool, addresses, places, isPooled }: PoolNeed): boolean {
-  const [asked, ...more] = valuesOf(wanted);
+  const [asked, ...more] = requestedAddresses(wanted);
   if (asked !== undefined) return more.length === 0 && isInPool(pool, asked);
   if (pool.length === 0) return false;
   // A loopback-only cluster must not be exposed to the network implicitly, and that is unknown until a node is serving.
-  const isPublic = addresses.length > 0 && !hasSpares(addresses);
+  const isPublic = addresses.length > 0 && !hasSpareAddresses(addresses);
   const hasNoRoom = places.some(({ holder, misplaced }) => holder || misplaced?.reason === 'AddressNotUsable');
   return isPooled || (isPublic && hasNoRoom);
 }
@@ -57,7 +57,7 @@ export function gatewayService(gateway: KubeObject, { listeners, wanted }: Gatew
   if (!isPooled && Object.keys({ ...labels, ...annotations }).length === 0) return undefined;
   const { name, namespace, generation = 1 } = gateway.metadata;
   const ports = Array.from(new Set(listeners.map(({ port }) => port)), (port) => ({ name: `port-${port}`, port }));
-  const [loadBalancerIP] = valuesOf(wanted);
+  const [loadBalancerIP] = requestedAddresses(wanted);
   const balancer = { loadBalancerClass: GATEWAY_BALANCER, allocateLoadBalancerNodePorts: false, loadBalancerIP };
   const owner = controllerRef({ apiVersion: `${GATEWAY_GROUP}/v1`, kind: 'Gateway', metadata: gateway.metadata });
   return {

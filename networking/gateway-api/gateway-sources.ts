@@ -1,8 +1,8 @@
 /** The inputs from which Gateways and their routes are compiled. */
 import { type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { ReadAuthorities } from '../proxy/read-authorities.js';
-import type { EdgeSecret, EdgeService } from '../ingress/ingress-sources.js';
+import type { ParsedCaBundle } from '../proxy/read-ca-bundle.js';
+import type { ParsedSecret, RoutedService } from '../ingress/ingress-sources.js';
 import type {
   AllowedNamespaces,
   GatewayItem,
@@ -26,11 +26,11 @@ export interface GatewaySources {
   /** The addresses at which clients reach the nodes. */
   readonly addresses: readonly string[];
   readonly labelsOf: (namespace: string) => Labels | undefined;
-  readonly services: Known<EdgeService>;
-  readonly secrets: Known<EdgeSecret>;
+  readonly services: Known<RoutedService>;
+  readonly secrets: Known<ParsedSecret>;
   readonly policies: Iterable<readonly [ObjectKey, PolicyItem]>;
   /** CA bundles, keyed by their ConfigMap. */
-  readonly authorities: Known<ReadAuthorities>;
+  readonly authorities: Known<ParsedCaBundle>;
 }
 
 export const namespaceOf = (key: ObjectKey): string => key.slice(0, key.indexOf('/'));

@@ -15,7 +15,7 @@ export interface StoredCondition extends GatewayCondition {
 /**
  * The time of a status update and the generation that it describes. Clients wait for observedGeneration to catch up.
  */
-export interface Saying {
+export interface StatusStamp {
   readonly generation: number;
   readonly now: string;
 }
@@ -24,10 +24,10 @@ export interface Saying {
 const TRANSIENT: readonly string[] = ['PartiallyInvalid', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode'];
 
 /** Merges the desired conditions into the stored ones. Conditions of other types are kept. */
-function said(
+function mergeConditions(
   wanted: readonly GatewayCondition[],
   before: readonly StoredCondition[] = [],
-  { generation, now }: Saying,
+  { generation, now }: StatusStamp,
 ): StoredCondition[] {
   const others = before.filter(({ type }) => !TRANSIENT.includes(type) && !wanted.some((one) => one.type === type));
   const own = wanted.map((one) => {
@@ -90,7 +90,7 @@ const FEATURES = [
 /** No kind of parameters is supported, so a class with a `parametersRef` is not accepted. */
 export function classStatus(
   before: ClassStatus | undefined,
-  saying: Saying,
+  stamp: StatusStamp,
   parametersRef?: { readonly kind: string },
 ) {
   const cause = parametersRef && {
@@ -100,7 +100,7 @@ export function classStatus(
   return {
     ...before,
     supportedFeatures: FEATURES.map((name) => ({ name })),
-    conditions: said([conditionUnless('Accepted', cause)], before?.conditions, saying),
+    conditions: mergeConditions([conditionUnless('Accepted', cause)], before?.conditions, stamp),
   };
 }
 
@@ -113,12 +113,12 @@ export interface GatewayStatus extends ClassStatus {
 /** The API's limit. */
 const ADDRESSES_MAX = 16;
 
-type Seen = GatewayPlan['listenersSeen'];
+type ResolvedListeners = GatewayPlan['resolvedListeners'];
 
-const namesOf = (seen: Seen): string => seen.map(({ listener }) => listener.name).join(', ');
+const namesOf = (seen: ResolvedListeners): string => seen.map(({ listener }) => listener.name).join(', ');
 
 /** The conditions of a Gateway besides Accepted and Programmed. */
-function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: Seen): GatewayCondition[] {
+function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: ResolvedListeners): GatewayCondition[] {
   const flaw = backendCertificate && 'flaw' in backendCertificate ? backendCertificate.flaw : undefined;
   const names = namesOf(seen.filter(({ unresolved }) => unresolved));
   const ofListeners = { reason: 'ListenersNotResolved', message: `listeners with unresolved references: ${names}` };
@@ -137,24 +137,24 @@ function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: See
 /** `addresses` are those at which nodes serve. `sets` is the number of accepted ListenerSets. */
 export function gatewayStatus(
   gateway: OwnGateway,
-  all: Seen,
+  all: ResolvedListeners,
   addresses: readonly string[],
   sets: number,
   before: GatewayStatus | undefined,
-  saying: Saying,
+  stamp: StatusStamp,
 ): GatewayStatus {
   const seen = all.filter(({ owner }) => owner.startsWith('Gateway/'));
   const holder = all.find((one) => one.holder)?.holder;
   const misplaced = all.find((one) => one.misplaced)?.misplaced;
-  const isStrange = misplaced && misplaced.reason !== 'AddressNotUsable';
+  const isUnsupported = misplaced && misplaced.reason !== 'AddressNotUsable';
   const own = all[0]?.address ?? all[0]?.asked;
   const why = holder ? `Gateway ${holder} already uses the same port and hostname` : 'no node serves this Gateway yet';
   const isOpen = !holder && !misplaced && addresses.length > 0;
   const shown = isOpen ? (own ? [own] : addresses.slice(0, ADDRESSES_MAX)) : [];
   const invalid = seen.filter(({ refused, conflict }) => refused ?? conflict);
   const ofListeners = { reason: 'ListenersNotValid', message: `listeners that are not accepted: ${namesOf(invalid)}` };
-  const cause = isStrange ? misplaced : invalid.length > 0 ? ofListeners : undefined;
-  const isAccepted = !isStrange && (invalid.length < seen.length || seen.length === 0);
+  const cause = isUnsupported ? misplaced : invalid.length > 0 ? ofListeners : undefined;
+  const isAccepted = !isUnsupported && (invalid.length < seen.length || seen.length === 0);
   const pending = isOpen ? undefined : (misplaced ?? { reason: 'AddressNotAssigned', message: why });
   const conditions: GatewayCondition[] = [
     { ...conditionUnless('Accepted', cause), status: isAccepted ? 'True' : 'False' },
@@ -164,13 +164,13 @@ export function gatewayStatus(
   return {
     ...before,
     addresses: shown.map((value) => ({ type: 'IPAddress', value })),
-    conditions: said(conditions, before?.conditions, saying),
-    listeners: listenerStatuses(seen, before, saying),
+    conditions: mergeConditions(conditions, before?.conditions, stamp),
+    listeners: listenerStatuses(seen, before, stamp),
     ...((sets > 0 || before?.attachedListenerSets !== undefined) && { attachedListenerSets: sets }),
   };
 }
 
-const listenerStatuses = (seen: Seen, before: GatewayStatus | undefined, saying: Saying) =>
+const listenerStatuses = (seen: ResolvedListeners, before: GatewayStatus | undefined, stamp: StatusStamp) =>
   seen.map((one) => {
     const { name } = one.listener;
     const earlier = before?.listeners?.find((other) => other.name === name)?.conditions;
@@ -178,23 +178,30 @@ const listenerStatuses = (seen: Seen, before: GatewayStatus | undefined, saying:
       name,
       attachedRoutes: one.attachedRoutes,
       supportedKinds: one.kinds.map((kind) => ({ group: GATEWAY_GROUP, kind })),
-      conditions: said(listenerConditions(one), earlier, saying),
+      conditions: mergeConditions(listenerConditions(one), earlier, stamp),
     };
   });
 
-const isSound = ({ refused, conflict, isUnusable }: Seen[number]): boolean => !refused && !conflict && !isUnusable;
+const isValid = ({ refused, conflict, isUnusable }: ResolvedListeners[number]): boolean =>
+  !refused && !conflict && !isUnusable;
 
 /** `seen` holds the ListenerSet's listeners. */
-export const isSetAccepted = ({ flaw }: OwnSet, seen: Seen): boolean => !flaw && seen.some(isSound);
+export const isSetAccepted = ({ flaw }: OwnSet, seen: ResolvedListeners): boolean => !flaw && seen.some(isValid);
 
 /** `isOpen` is true if the parent Gateway is served. */
-export function setStatus(set: OwnSet, seen: Seen, isOpen: boolean, before: GatewayStatus | undefined, saying: Saying) {
+export function listenerSetStatus(
+  set: OwnSet,
+  seen: ResolvedListeners,
+  isOpen: boolean,
+  before: GatewayStatus | undefined,
+  stamp: StatusStamp,
+) {
   const isAccepted = isSetAccepted(set, seen);
   const flaw = set.flaw ?? {
     reason: 'ListenersNotValid',
     message: 'one or more listeners are invalid; see their conditions',
   };
-  const { reason, message } = seen.every(isSound) ? { reason: 'Accepted', message: '' } : flaw;
+  const { reason, message } = seen.every(isValid) ? { reason: 'Accepted', message: '' } : flaw;
   const waiting = { reason: 'Pending', message: 'the parent Gateway is not served yet' };
   const conditions: GatewayCondition[] = [
     { type: 'Accepted', status: isAccepted ? 'True' : 'False', ...(isAccepted ? { reason, message } : flaw) },
@@ -206,8 +213,8 @@ export function setStatus(set: OwnSet, seen: Seen, isOpen: boolean, before: Gate
   ];
   return {
     ...before,
-    conditions: said(conditions, before?.conditions, saying),
-    listeners: listenerStatuses(seen, before, saying),
+    conditions: mergeConditions(conditions, before?.conditions, stamp),
+    listeners: listenerStatuses(seen, before, stamp),
   };
 }
 
@@ -225,7 +232,7 @@ export interface RouteStatus {
 export function routeStatus(
   own: readonly ParentStatus[],
   before: RouteStatus | undefined,
-  saying: Saying,
+  stamp: StatusStamp,
 ): RouteStatus {
   const all = before?.parents ?? [];
   const others = all.filter(({ controllerName }) => controllerName !== EDGE_CONTROLLER);
@@ -237,7 +244,11 @@ export function routeStatus(
     a.port === b.port;
   const ours = own.map(({ parentRef, conditions }) => {
     const earlier = all.find((one) => one.controllerName === EDGE_CONTROLLER && isSame(one.parentRef, parentRef));
-    return { parentRef, controllerName: EDGE_CONTROLLER, conditions: said(conditions, earlier?.conditions, saying) };
+    return {
+      parentRef,
+      controllerName: EDGE_CONTROLLER,
+      conditions: mergeConditions(conditions, earlier?.conditions, stamp),
+    };
   });
   return { ...before, parents: [...others, ...ours] };
 }
@@ -258,7 +269,7 @@ const ANCESTORS_MAX = 16;
 export function policyStatus(
   { gateways, conditions }: PolicyStatus,
   before: StoredPolicyStatus | undefined,
-  saying: Saying,
+  stamp: StatusStamp,
 ): StoredPolicyStatus {
   const all = before?.ancestors ?? [];
   const others = all.filter(({ controllerName }) => controllerName !== EDGE_CONTROLLER);
@@ -273,7 +284,7 @@ export function policyStatus(
     return {
       ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
       controllerName: EDGE_CONTROLLER,
-      conditions: said(conditions, earlier?.conditions, saying),
+      conditions: mergeConditions(conditions, earlier?.conditions, stamp),
     };
   });
   return { ...before, ancestors: [...others, ...ours].slice(0, ANCESTORS_MAX) };

@@ -1,8 +1,8 @@
 /** Resolves the listeners of Gateways: what each serves, and why it is invalid, if it is. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { EdgeCertificate } from '../proxy/edge-table.js';
-import { isHostName } from '../proxy/edge-texts.js';
-import { askedClients } from './client-validation.js';
+import type { ProxyCertificate } from '../proxy/routing-table.js';
+import { isHostName } from '../proxy/safe-strings.js';
+import { resolveClientValidation } from './client-validation.js';
 import {
   type ConditionCause,
   GATEWAY_GROUP,
@@ -11,21 +11,21 @@ import {
   type GatewayListener,
   type RouteKind,
 } from '../../schemas/messages/gateway-objects.js';
-import { type GatewayPlace, GatewayPlaces, wireOf } from './gateway-places.js';
+import { type AddressAssignment, GatewayAddressAllocator, wireProtocolOf } from './gateway-addresses.js';
 import { gatewayServiceKey } from './gateway-service.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
-import { common } from '../proxy/hostnames.js';
+import { intersectHostnames } from '../proxy/hostnames.js';
 import { type OwnSet, ownGateways } from './listener-sets.js';
 import { describeIgnored } from './route-conditions.js';
 
-export interface SeenListener extends GatewayPlace {
+export interface ResolvedListener extends AddressAssignment {
   readonly gateway: ObjectKey;
   /** The object that defines the listener: `Gateway/namespace/name` or `ListenerSet/namespace/name`. */
   readonly owner: string;
   readonly listener: GatewayListener;
   readonly hostname: string;
   readonly kinds: readonly RouteKind[];
-  readonly certificates: readonly (EdgeCertificate & { readonly id: string })[];
+  readonly certificates: readonly (ProxyCertificate & { readonly id: string })[];
   /** See `ServerName`. */
   readonly clients?: string;
   readonly invited?: string;
@@ -39,7 +39,7 @@ export interface SeenListener extends GatewayPlace {
   readonly overlapping?: string;
 }
 
-export const isServed = (seen: SeenListener): boolean =>
+export const isServed = (seen: ResolvedListener): boolean =>
   !seen.refused && !seen.conflict && !seen.isUnusable && !seen.holder && !seen.misplaced;
 
 /** The route kinds that each listener protocol supports. */
@@ -51,16 +51,16 @@ const kindsOfProtocol: Readonly<Record<string, readonly RouteKind[]>> = {
 };
 
 /** Resolves the listeners of all Gateways that Troupe serves, oldest Gateway first, including those of ListenerSets. */
-export function seenListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectKey, OwnSet>): SeenListener[] {
+export function resolveListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectKey, OwnSet>): ResolvedListener[] {
   const own = ownGateways(sources);
-  const places = new GatewayPlaces(
+  const allocator = new GatewayAddressAllocator(
     own,
     sources.addresses,
     (key) => sources.services.get(gatewayServiceKey(key))?.gatewayIP,
   );
   return own.flatMap(([key, gateway]) => {
     const seen = gateway.listeners.map((listener) =>
-      seenListener(
+      resolveListener(
         sources,
         gateway,
         { gateway: key, owner: `Gateway/${key}` },
@@ -73,40 +73,42 @@ export function seenListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectK
       for (const listener of item.listeners) {
         const taken = seen.filter(({ conflict }) => !conflict).map((one) => one.listener);
         const conflict = conflictOf(listener, taken); // The earlier listener wins.
-        seen.push(seenListener(sources, gateway, { gateway: key, owner: `ListenerSet/${name}` }, listener, conflict));
+        seen.push(
+          resolveListener(sources, gateway, { gateway: key, owner: `ListenerSet/${name}` }, listener, conflict),
+        );
       }
     }
-    const place = places.take(
+    const assignment = allocator.assign(
       key,
       gateway,
       seen.filter((one) => !one.refused && !one.conflict),
     );
-    return seen.map((one) => ({ ...one, ...place, ...findOverlap(one, seen) }));
+    return seen.map((one) => ({ ...one, ...assignment, ...findOverlap(one, seen) }));
   });
 }
 
-function findOverlap(one: SeenListener, all: readonly SeenListener[]): Pick<SeenListener, 'overlapping'> {
-  const isTls = ({ listener, conflict }: SeenListener) => wireOf(listener.protocol) === 'TLS' && !conflict;
-  const overlaps = (other: SeenListener) =>
+function findOverlap(one: ResolvedListener, all: readonly ResolvedListener[]): Pick<ResolvedListener, 'overlapping'> {
+  const isTls = ({ listener, conflict }: ResolvedListener) => wireProtocolOf(listener.protocol) === 'TLS' && !conflict;
+  const overlaps = (other: ResolvedListener) =>
     other !== one &&
     isTls(other) &&
     other.listener.port === one.listener.port &&
-    common(one.hostname, other.hostname) !== undefined;
+    intersectHostnames(one.hostname, other.hostname) !== undefined;
   const other = isTls(one) ? all.find(overlaps) : undefined;
   return other ? { overlapping: other.listener.name } : {};
 }
 
-function seenListener(
+function resolveListener(
   sources: GatewaySources,
   gateway: GatewayItem,
-  whose: Pick<SeenListener, 'gateway' | 'owner'>,
+  whose: Pick<ResolvedListener, 'gateway' | 'owner'>,
   listener: GatewayListener,
   conflict: ConditionCause | undefined,
-): SeenListener {
+): ResolvedListener {
   const hostname = (listener.protocol !== 'TCP' && listener.hostname?.toLowerCase()) || '';
   const kinds = kindsOf(listener);
-  const asked = askedClients(sources, whose.gateway, gateway, listener);
-  const refused = refusalOf(listener, hostname) ?? asked.refused;
+  const asked = resolveClientValidation(sources, whose.gateway, gateway, listener);
+  const refused = rejectionOf(listener, hostname) ?? asked.refused;
   const { certificates, flaw = asked.unresolved } = certificatesOf(sources, whose.owner, listener);
   const wrongKind = listener.allowedRoutes?.kinds?.find(
     ({ group = GATEWAY_GROUP, kind }) => group !== GATEWAY_GROUP || !kinds.some((one) => one === kind),
@@ -129,7 +131,7 @@ function seenListener(
   };
 }
 
-function refusalOf({ protocol }: GatewayListener, hostname: string): ConditionCause | undefined {
+function rejectionOf({ protocol }: GatewayListener, hostname: string): ConditionCause | undefined {
   if (!Object.hasOwn(kindsOfProtocol, protocol))
     return { reason: 'UnsupportedProtocol', message: `protocol ${protocol} is not supported` };
   return hostname && !isHostName(hostname) ? { reason: 'Invalid', message: 'the hostname is not valid' } : undefined;
@@ -150,7 +152,7 @@ function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]):
   const opensPort = ({ protocol }: GatewayListener) => Object.hasOwn(kindsOfProtocol, protocol);
   if (!opensPort(listener)) return undefined;
   const others = all.filter((one) => one !== listener && one.port === listener.port && opensPort(one));
-  if (others.some(({ protocol }) => wireOf(protocol) !== wireOf(listener.protocol)))
+  if (others.some(({ protocol }) => wireProtocolOf(protocol) !== wireProtocolOf(listener.protocol)))
     return {
       reason: 'ProtocolConflict',
       message: `another listener uses port ${listener.port} with a different protocol`,
@@ -164,14 +166,14 @@ function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]):
 }
 
 function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { protocol, tls }: GatewayListener) {
-  const certificates: (EdgeCertificate & { id: string })[] = [];
+  const certificates: (ProxyCertificate & { id: string })[] = [];
   const [ownerKind = '', ownNamespace = ''] = owner.split('/');
   const from = { group: GATEWAY_GROUP, kind: ownerKind, namespace: ownNamespace };
   let flaw: ConditionCause | undefined;
-  const isEnded = protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
-  if (isEnded && !tls?.certificateRefs?.length)
+  const terminatesTls = protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
+  if (terminatesTls && !tls?.certificateRefs?.length)
     flaw = { reason: 'InvalidCertificateRef', message: 'tls.certificateRefs must specify a certificate' };
-  for (const reference of (isEnded && tls?.certificateRefs) || []) {
+  for (const reference of (terminatesTls && tls?.certificateRefs) || []) {
     const { group = '', kind = 'Secret', name, namespace = from.namespace } = reference;
     const key = `${namespace}/${name}`;
     const read = group === '' && kind === 'Secret' ? secrets.get(key)?.certificate : undefined;
@@ -184,9 +186,14 @@ function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { pr
   return { certificates, flaw };
 }
 
-export function listenerConditions(seen: SeenListener): GatewayCondition[] {
+export function listenerConditions(seen: ResolvedListener): GatewayCondition[] {
   const { refused, conflict, unresolved, holder, misplaced, isUnusable, overlapping } = seen;
-  const said = (type: string, flaw: ConditionCause | undefined, good: string, isBad = false): GatewayCondition => ({
+  const condition = (
+    type: string,
+    flaw: ConditionCause | undefined,
+    good: string,
+    isBad = false,
+  ): GatewayCondition => ({
     type,
     status: (flaw === undefined) === isBad ? 'False' : 'True',
     reason: flaw?.reason ?? good,
@@ -201,7 +208,7 @@ export function listenerConditions(seen: SeenListener): GatewayCondition[] {
     holder === undefined
       ? undefined
       : { reason: 'Pending', message: `Gateway ${holder} already uses the same port and hostname` };
-  const accepted = said('Accepted', refused ?? conflict, 'Accepted');
+  const accepted = condition('Accepted', refused ?? conflict, 'Accepted');
   const options = Object.keys(seen.listener.tls?.options ?? {}).map((name) => `tls.options[${name}]`);
   const overlap = {
     reason: 'OverlappingHostnames',
@@ -209,9 +216,9 @@ export function listenerConditions(seen: SeenListener): GatewayCondition[] {
   };
   return [
     { ...accepted, message: accepted.message || describeIgnored(options) },
-    said('Programmed', invalid ?? waiting, 'Programmed'),
-    said('ResolvedRefs', unresolved, 'ResolvedRefs'),
-    said('Conflicted', conflict, 'NoConflicts', true),
-    ...(overlapping === undefined ? [] : [said('OverlappingTLSConfig', overlap, '', true)]),
+    condition('Programmed', invalid ?? waiting, 'Programmed'),
+    condition('ResolvedRefs', unresolved, 'ResolvedRefs'),
+    condition('Conflicted', conflict, 'NoConflicts', true),
+    ...(overlapping === undefined ? [] : [condition('OverlappingTLSConfig', overlap, '', true)]),
   ];
 }

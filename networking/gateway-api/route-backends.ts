@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { PlannedPool } from '../proxy/edge-plan.js';
+import type { PlannedPool } from '../proxy/routing-plan.js';
 import type { BackendPolicies } from './backend-policies.js';
 import {
   type BackendReference,

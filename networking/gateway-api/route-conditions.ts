@@ -23,9 +23,9 @@ export const describeIgnored = (fields: readonly string[]): string =>
 export const isInvalid = ({ invalid, hasValidRule }: CompiledRoute): boolean => invalid.length > 0 && !hasValidRule;
 
 /** `rejection` is set if no listener of the parent accepts the route. */
-export function routeConditions(refusal: ConditionCause | undefined, route: CompiledRoute): GatewayCondition[] {
+export function routeConditions(rejection: ConditionCause | undefined, route: CompiledRoute): GatewayCondition[] {
   const { invalid, unresolved, ignored } = route;
-  const cause = refusal ?? (isInvalid(route) ? { reason: 'UnsupportedValue', message: list(invalid) } : undefined);
+  const cause = rejection ?? (isInvalid(route) ? { reason: 'UnsupportedValue', message: list(invalid) } : undefined);
   const partial = { type: 'PartiallyInvalid', status: 'True', reason: 'UnsupportedValue' } as const;
   return [
     conditionUnless('Accepted', cause, describeIgnored(ignored)),

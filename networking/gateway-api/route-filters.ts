@@ -1,13 +1,13 @@
 /** Compiles the filters of routes. A filter is either applied completely or reported as unsupported, never skipped. */
-import type { EdgeCors, EdgeFilters, EdgeHeaderChanges, EdgePathRewrite } from '../proxy/edge-filters.js';
-import type { EdgeRedirect } from '../proxy/edge-table.js';
-import { isFieldName, isHostName, isLine } from '../proxy/edge-texts.js';
+import type { CorsPolicy, ProxyFilters, HeaderChanges, PathRewrite } from '../proxy/proxy-filters.js';
+import type { RedirectAction } from '../proxy/routing-table.js';
+import { isFieldName, isHostName, isLine } from '../proxy/safe-strings.js';
 import type { CorsFilter, HeaderModifier, PathModifier, RouteFilter } from '../../schemas/messages/gateway-objects.js';
 import { firstByName } from './route-matches.js';
 
 export interface CompiledFilters {
-  readonly filters: EdgeFilters;
-  readonly redirect?: EdgeRedirect;
+  readonly filters: ProxyFilters;
+  readonly redirect?: RedirectAction;
 }
 
 const REDIRECT_CODES: readonly number[] = [301, 302, 303, 307, 308];
@@ -56,7 +56,7 @@ function validateTarget(target: NonNullable<RouteFilter['requestRedirect']>): st
 
 /** The filters must have passed `validateFilters`. */
 export function compileFilters(all: readonly RouteFilter[]): CompiledFilters {
-  const filters: EdgeFilters = Object.assign({}, ...all.map(compileFilter));
+  const filters: ProxyFilters = Object.assign({}, ...all.map(compileFilter));
   const redirect = all.find((one) => one.requestRedirect)?.requestRedirect;
   return { filters, ...(redirect && { redirect: compileRedirect(redirect) }) };
 }
@@ -69,7 +69,7 @@ const compileFilter = ({ requestHeaderModifier, responseHeaderModifier, urlRewri
   ...(urlRewrite?.path && { path: compilePath(urlRewrite.path) }),
 });
 
-function compileCors({ maxAge = 5, allowCredentials, ...cors }: CorsFilter): EdgeCors {
+function compileCors({ maxAge = 5, allowCredentials, ...cors }: CorsFilter): CorsPolicy {
   const { allowOrigins = [], allowMethods = [], allowHeaders = [], exposeHeaders = [] } = cors;
   return {
     // Browsers leave the scheme's default port out of the Origin header.
@@ -86,21 +86,21 @@ function compileCors({ maxAge = 5, allowCredentials, ...cors }: CorsFilter): Edg
 
 const lowerCase = (name: string): string => name.toLowerCase();
 
-const compileHeaders = ({ set = [], add = [], remove = [] }: HeaderModifier): EdgeHeaderChanges => ({
+const compileHeaders = ({ set = [], add = [], remove = [] }: HeaderModifier): HeaderChanges => ({
   set: firstByName(set, lowerCase),
   add: firstByName(add, lowerCase),
   remove: [...new Map(remove.map((name) => [lowerCase(name), name])).values()],
 });
 
 /** An empty path means `/`. Characters that a request line cannot hold are percent-encoded. */
-function compilePath({ type, replaceFullPath, replacePrefixMatch }: PathModifier): EdgePathRewrite {
+function compilePath({ type, replaceFullPath, replacePrefixMatch }: PathModifier): PathRewrite {
   const isFull = type === 'ReplaceFullPath';
   const path = (isFull ? replaceFullPath : replacePrefixMatch) || '/';
   const encode = (text: string) => Buffer.from(text).toString('hex').toUpperCase().replaceAll(/../g, '%$&');
   return { kind: isFull ? 'full' : 'prefix', value: path.replaceAll(/[^!-~]+/g, encode) };
 }
 
-function compileRedirect(redirect: NonNullable<RouteFilter['requestRedirect']>): EdgeRedirect {
+function compileRedirect(redirect: NonNullable<RouteFilter['requestRedirect']>): RedirectAction {
   const { scheme, hostname, port, path, statusCode = 302 } = redirect;
   return {
     kind: 'redirect',

@@ -1,14 +1,14 @@
 /** Compiles the matches of HTTPRoutes and GRPCRoutes to the conditions of proxy rules. */
-import { whyNoPattern } from '../../schemas/cel/regex/pattern.js';
-import type { EdgeValueMatch } from '../proxy/edge-filters.js';
-import type { EdgePath, EdgeRule } from '../proxy/edge-table.js';
-import { isFieldName, isLine, isToken } from '../proxy/edge-texts.js';
+import { findPatternError } from '../../schemas/cel/regex/pattern.js';
+import type { ProxyValueMatch } from '../proxy/proxy-filters.js';
+import type { PathMatch, ProxyRule } from '../proxy/routing-table.js';
+import { isFieldName, isLine, isToken } from '../proxy/safe-strings.js';
 import type { RouteMatch, ValueMatch } from '../../schemas/messages/gateway-objects.js';
 import type { Rank } from './precedence.js';
 
 type MethodMatch = Exclude<RouteMatch['method'], string | undefined>;
 
-export type CompiledMatch = Pick<EdgeRule, 'path' | 'method' | 'headers' | 'query'> & { readonly rank: Rank };
+export type CompiledMatch = Pick<ProxyRule, 'path' | 'method' | 'headers' | 'query'> & { readonly rank: Rank };
 
 const PATH_RANKS = { prefix: 0, regex: 1, exact: 2 } as const;
 const GRPC_METHOD_RANK = 3;
@@ -32,7 +32,7 @@ export function validateMatch({ path, method, headers = [], queryParams = [] }: 
 function validateComparison(type = 'Exact', value = ''): string | undefined {
   if (type === 'Exact') return undefined;
   if (type !== 'RegularExpression') return `match type ${type} is not supported`;
-  return isExtendedRegex(value) ? undefined : whyNoPattern(value);
+  return isExtendedRegex(value) ? undefined : findPatternError(value);
 }
 
 /** The proxy uses PCRE. JavaScript's parser accepts what PCRE commonly adds to RE2: lookarounds and backreferences. */
@@ -62,14 +62,14 @@ export function compileMatch({ path, method, headers = [], queryParams = [] }: R
   };
 }
 
-function httpPath({ type = 'PathPrefix', value = '/' }: RouteMatch['path'] = {}): EdgePath {
+function httpPath({ type = 'PathPrefix', value = '/' }: RouteMatch['path'] = {}): PathMatch {
   if (type === 'Exact') return { kind: 'exact', value };
   if (type === 'RegularExpression') return { kind: 'regex', value: `(?:${escapeBytes(value)})$` };
   return { kind: 'prefix', value: value.replace(/(?<=.)\/$/, '') };
 }
 
 /** An empty service or method matches any, as an omitted one does. */
-function grpcPath({ type = 'Exact', service, method }: MethodMatch): EdgePath {
+function grpcPath({ type = 'Exact', service, method }: MethodMatch): PathMatch {
   if (type === 'Exact' && service)
     return method ? { kind: 'exact', value: `/${service}/${method}` } : { kind: 'prefix', value: `/${service}` };
   const segment = (text: string | undefined) => {
@@ -87,7 +87,7 @@ export const firstByName = <Entry extends { readonly name: string }>(
 ): Entry[] => Array.from(Map.groupBy(entries, ({ name }) => normalize(name)).values(), ([first]) => first!);
 
 /** The proxy's table holds only printable ASCII, so other values are compared by a pattern of their bytes. */
-function compileValue({ type, name, value }: ValueMatch): EdgeValueMatch {
+function compileValue({ type, name, value }: ValueMatch): ProxyValueMatch {
   if (type === 'RegularExpression') return { name, kind: 'regex', value: escapeBytes(value) };
   if (isLine(value)) return { name, kind: 'exact', value };
   return { name, kind: 'regex', value: `^${escapeBytes(escapeRegex(value))}$` };

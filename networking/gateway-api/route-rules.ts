@@ -1,6 +1,6 @@
 /** Compiles the rules of a route to proxy rules, and collects what its status must report. */
-import type { PlannedPool } from '../proxy/edge-plan.js';
-import type { EdgeAnswer, EdgeRule, EdgeTarget } from '../proxy/edge-table.js';
+import type { PlannedPool } from '../proxy/routing-plan.js';
+import type { DirectResponse, ProxyRule, WeightedTarget } from '../proxy/routing-table.js';
 import type {
   BackendReference,
   ConditionCause,
@@ -27,7 +27,7 @@ export interface CompiledRoute {
 }
 
 interface CompiledAction extends Pick<CompiledRoute, 'pools' | 'unresolved'> {
-  readonly effect: Pick<EdgeRule, 'action' | 'filters'>;
+  readonly effect: Pick<ProxyRule, 'action' | 'filters'>;
 }
 
 /** These fields exist only in the experimental channel. A rule is safe to serve without them. */
@@ -54,13 +54,13 @@ function compileRule(context: RouteContext, written: RouteRule, index: number): 
   const field = `spec.rules[${index}]`;
   const rule = hoistBackendFilters(written);
   const problem = validateRule(rule);
-  const { effect, pools, unresolved } = problem ? refuseRequests(context, rule) : compileAction(context, rule);
+  const { effect, pools, unresolved } = problem ? rejectRequests(context, rule) : compileAction(context, rule);
   const invalid = problem ? [`${field}: ${problem}, so its requests receive an error`] : [];
-  const rules = (rule.matches?.length ? rule.matches : [{}]).flatMap((match, place) => {
+  const rules = (rule.matches?.length ? rule.matches : [{}]).flatMap((match, position) => {
     const cause = validateMatch(match);
-    if (cause) invalid.push(`${field}.matches[${place}]: ${cause}, so it matches no request`);
+    if (cause) invalid.push(`${field}.matches[${position}]: ${cause}, so it matches no request`);
     // The id has two dots because the ids of Ingress rules begin with a namespace, and no name begins with a dot.
-    const id = `${kind.toLowerCase()}..${key.replace('/', '.')}.${index}.${place}`;
+    const id = `${kind.toLowerCase()}..${key.replace('/', '.')}.${index}.${position}`;
     return cause ? [] : [{ id, source: `${kind}/${key}`, ...compileMatch(match), ...effect }];
   });
   const ignored = IGNORED_FIELDS.filter((name) => rule[name]).map((name) => `${field}.${name}`);
@@ -98,37 +98,37 @@ function validateRule({ filters = [], backendRefs = [], matches = [] }: RouteRul
 }
 
 /** gRPC clients read 503 as UNAVAILABLE, which the specification requires, and 500 as UNKNOWN. */
-const errorAnswer = ({ kind }: RouteContext, reason: string): EdgeAnswer => ({
+const errorResponse = ({ kind }: RouteContext, reason: string): DirectResponse => ({
   status: kind === 'GRPCRoute' ? 503 : 500,
   reason,
 });
 
-function refuseRequests(context: RouteContext, { filters = [], backendRefs = [] }: RouteRule): CompiledAction {
+function rejectRequests(context: RouteContext, { filters = [], backendRefs = [] }: RouteRule): CompiledAction {
   const all = [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])];
   const unresolved = all
     .flatMap(({ extensionRef }) => extensionRef ?? [])
     .map(({ kind, name }) => ({ reason: 'InvalidKind', message: `extension filter ${kind} ${name} is not supported` }));
-  return { effect: { action: { kind: 'answer', ...errorAnswer(context, 'invalid-filter') } }, pools: {}, unresolved };
+  return { effect: { action: { kind: 'answer', ...errorResponse(context, 'invalid-filter') } }, pools: {}, unresolved };
 }
 
 function compileAction(context: RouteContext, rule: RouteRule): CompiledAction {
   const pools: Record<string, PlannedPool> = {};
   const unresolved: ConditionCause[] = [];
-  const targets = (rule.backendRefs ?? []).map((reference): EdgeTarget => {
+  const targets = (rule.backendRefs ?? []).map((reference): WeightedTarget => {
     const backend = resolveBackend(context, rule, reference);
     const share = compileShare(reference);
-    if (backend.kind === 'untrusted') return { ...share, answer: errorAnswer(context, 'no-authority') };
+    if (backend.kind === 'untrusted') return { ...share, answer: errorResponse(context, 'no-authority') };
     if (backend.kind === 'unresolved') {
       unresolved.push(backend.cause);
-      return { ...share, answer: errorAnswer(context, 'no-backend') };
+      return { ...share, answer: errorResponse(context, 'no-backend') };
     }
     pools[backend.id] = backend.pool;
     return { ...share, pool: backend.id };
   });
   const { filters, redirect } = compileFilters(rule.filters ?? []);
-  const forward: EdgeRule['action'] = targets.some(({ weight }) => weight > 0)
+  const forward: ProxyRule['action'] = targets.some(({ weight }) => weight > 0)
     ? { kind: 'forward', targets }
-    : { kind: 'answer', ...errorAnswer(context, 'no-backend') };
+    : { kind: 'answer', ...errorResponse(context, 'no-backend') };
   return {
     effect: { ...(Object.keys(filters).length > 0 && { filters }), action: redirect ?? forward },
     pools,
@@ -136,6 +136,6 @@ function compileAction(context: RouteContext, rule: RouteRule): CompiledAction {
   };
 }
 
-function compileShare({ weight = 1, filters = [] }: BackendReference): Pick<EdgeTarget, 'weight' | 'filters'> {
+function compileShare({ weight = 1, filters = [] }: BackendReference): Pick<WeightedTarget, 'weight' | 'filters'> {
   return { weight, ...(filters.length > 0 && { filters: compileFilters(filters).filters }) };
 }

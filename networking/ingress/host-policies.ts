@@ -1,7 +1,7 @@
 /** The settings that apply to a whole host, whichever of its Ingresses specifies them. */
 import { hash } from 'node:crypto';
-import type { EdgeClientCertificate } from '../proxy/edge-filters.js';
-import type { EdgeClientTrust, EdgeServerName } from '../proxy/edge-table.js';
+import type { ClientCertificateFilter } from '../proxy/proxy-filters.js';
+import type { ClientCaBundle, ServerName } from '../proxy/routing-table.js';
 import { hostNamesOf, type IngressDraft, type OwnIngress, secretOf } from './ingress-sources.js';
 import { serverName, wildcardOf } from './ingress-tls.js';
 
@@ -14,8 +14,8 @@ export interface HostPolicy {
 }
 
 interface ClientCertificatePolicy {
-  readonly check: EdgeClientCertificate;
-  readonly trust: EdgeClientTrust;
+  readonly check: ClientCertificateFilter;
+  readonly trust: ClientCaBundle;
   /** Requests are served only on connections whose server name has the same CAs. */
   readonly scope: string;
 }
@@ -43,9 +43,9 @@ export class HostPolicies {
   }
 
   /** Adds the request for a client certificate to the server names of the hosts that need one. */
-  withClientCertificates(names: readonly EdgeServerName[]): EdgeServerName[] {
+  withClientCertificates(names: readonly ServerName[]): ServerName[] {
     const byName = new Map(names.map((one) => [one.name, one]));
-    const terminated = (host: string): EdgeServerName => {
+    const terminated = (host: string): ServerName => {
       const certificates = (byName.get(host) ?? byName.get(wildcardOf(host)))?.certificates;
       return serverName(host, { mode: 'http', ...(certificates && { certificates }) });
     };

@@ -1,13 +1,13 @@
 /** Resolves the access rules of one path against Secrets and Services. If that fails, the path rejects all requests. */
 import { parseIp } from '../../schemas/go/ip-address.js';
-import type { EdgeAuthServer, EdgeFilters, EdgeForwardAuth, EdgeUsers } from '../proxy/edge-filters.js';
-import { substitute } from '../proxy/edge-template.js';
-import { isHostName } from '../proxy/edge-texts.js';
+import type { AuthServer, ProxyFilters, ForwardAuthFilter, BasicAuthFilter } from '../proxy/proxy-filters.js';
+import { substitute } from '../proxy/template.js';
+import { isHostName } from '../proxy/safe-strings.js';
 import type { ForwardAuthSettings } from './annotations/forward-auth-settings.js';
-import { isClosedByFlaw } from './annotations/ingress-settings.js';
+import { isClosedByProblem } from './annotations/ingress-settings.js';
 import type { RuleVariables } from './annotations/template-variables.js';
 import { targetOf } from './ingress-backend.js';
-import type { RulePlace } from './ingress-rule.js';
+import type { RuleContext } from './ingress-rule.js';
 import { type IngressDraft, type OwnIngress, secretOf } from './ingress-sources.js';
 
 /** As in ingress-nginx, the paths of cert-manager's HTTP-01 solver need no authentication. */
@@ -16,25 +16,25 @@ const ACME_PATH = '/.well-known/acme-challenge/';
 /** Returns undefined if the path must reject all requests. */
 export function accessFilters(
   draft: IngressDraft,
-  place: RulePlace,
+  context: RuleContext,
   variables: RuleVariables,
-): EdgeFilters | undefined {
-  const { ingress, host, policies } = place;
+): ProxyFilters | undefined {
+  const { ingress, host, policies } = context;
   const policy = policies.of(host);
   const { filters, login, forwardAuth: auth } = ingress.settings.access;
   const close = (why: string): undefined => {
     draft.warn(ingress, 'NobodyMayPass', `${why}, so the paths of this Ingress return 503`);
   };
-  if (isClosedByFlaw(ingress.settings) || policy.closedBy === ingress) return undefined; // Already reported.
+  if (isClosedByProblem(ingress.settings) || policy.closedBy === ingress) return undefined; // Already reported.
   if (policy.closedBy)
     return close(`Ingress ${policy.closedBy.key} has an access rule for all of ${host || '*'} that cannot be enforced`);
-  if (isAcmePath(place)) return filters.satisfiesAny ? {} : filters;
+  if (isAcmePath(context)) return filters.satisfiesAny ? {} : filters;
   const own = ingress.settings.access.clientCertificate;
   if (own && !policy.clientCertificate) return close('auth-tls-secret applies only to the hosts of its rules');
   const check = own?.check ?? policy.clientCertificate?.check;
   const users = login && usersOf(draft, ingress, login);
   if (typeof users === 'string') return close(users);
-  const forwardAuth = auth && forwardAuthOf(draft, place, auth, variables);
+  const forwardAuth = auth && forwardAuthOf(draft, context, auth, variables);
   if (typeof forwardAuth === 'string') return close(forwardAuth);
   const errorPage = check?.errorPage && substitute(check.errorPage, variables);
   return {
@@ -45,14 +45,14 @@ export function accessFilters(
   };
 }
 
-const isAcmePath = ({ written: { path = '' } }: RulePlace): boolean =>
+const isAcmePath = ({ written: { path = '' } }: RuleContext): boolean =>
   path.startsWith(ACME_PATH) && /^[\w-]*$/.test(path.slice(ACME_PATH.length));
 
 function usersOf(
   { sources }: IngressDraft,
   ingress: OwnIngress,
   { secret: name, realm }: { readonly secret: string; readonly realm: string },
-): EdgeUsers | string {
+): BasicAuthFilter | string {
   const secret = secretOf(sources, ingress, name);
   if (typeof secret === 'string') return secret;
   const { users } = secret;
@@ -61,11 +61,11 @@ function usersOf(
 
 function forwardAuthOf(
   draft: IngressDraft,
-  place: RulePlace,
+  context: RuleContext,
   { isTls, host, port, target, headers, signIn, ...rest }: ForwardAuthSettings,
   variables: RuleVariables,
-): EdgeForwardAuth | string {
-  const server = authServerOf(draft, place, { isTls, port, host: substitute(host, variables) });
+): ForwardAuthFilter | string {
+  const server = authServerOf(draft, context, { isTls, port, host: substitute(host, variables) });
   if (typeof server === 'string') return server;
   return {
     ...rest,
@@ -81,9 +81,9 @@ const SERVICE_NAME = /^([a-z\d-]+)(?:\.([a-z\d-]+)(\.svc(?:\.cluster\.local)?)?)
 
 function authServerOf(
   draft: IngressDraft,
-  { ingress, policies }: RulePlace,
+  { ingress, policies }: RuleContext,
   { isTls, host: written, port }: Pick<ForwardAuthSettings, 'isTls' | 'host' | 'port'>,
-): EdgeAuthServer | string {
+): AuthServer | string {
   // The client chooses these names, so they are never looked up in DNS.
   if (written === '${host}' || written === '${http_host}') return { kind: 'local' };
   const host = written.replace(/\.$/, '').replace(/^\[(.*)\]$/, '$1');

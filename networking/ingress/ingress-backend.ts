@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ServicePortItem } from '../../schemas/messages/service-feeds.js';
-import type { EdgeTarget } from '../proxy/edge-table.js';
+import type { WeightedTarget } from '../proxy/routing-table.js';
 import type { PoolSettings } from './annotations/pool-settings.js';
 import type { IngressDraft, OwnIngress } from './ingress-sources.js';
 
@@ -17,9 +17,9 @@ export function targetOf(
   backend: IIngressBackend,
   settings: PoolSettings,
   namespace = ingress.namespace,
-): EdgeTarget {
+): WeightedTarget {
   const weight = 1;
-  const unserved = (reason: string, answer: string, message: string): EdgeTarget => {
+  const unserved = (reason: string, answer: string, message: string): WeightedTarget => {
     draft.warn(ingress, reason, message);
     return { weight, answer: { status: 503, reason: answer } };
   };
@@ -40,7 +40,7 @@ export function targetOf(
       `Service ${key} is of type ExternalName, which is not supported as a backend`,
     );
   }
-  const port = service.ports.find((one) => isMeant(one, wanted.port));
+  const port = service.ports.find((one) => matchesPort(one, wanted.port));
   if (!port) {
     const name = wanted.port?.name ?? wanted.port?.number;
     return unserved('ServicePortNotFound', 'no-port', `Service ${key} has no TCP port ${name}`);
@@ -57,5 +57,5 @@ function suffixOf(settings: PoolSettings): string {
 }
 
 /** A backend refers to the Service's port, never to the pods' target port. */
-const isMeant = (port: ServicePortItem, wanted: NonNullable<IIngressBackend['service']>['port'] = {}): boolean =>
+const matchesPort = (port: ServicePortItem, wanted: NonNullable<IIngressBackend['service']>['port'] = {}): boolean =>
   port.protocol === 'TCP' && (wanted.name ? port.name === wanted.name : port.port === wanted.number);

@@ -1,18 +1,18 @@
 /** Splits the requests for a path between an Ingress and its canary: by header, then by cookie, then by weight. */
-import type { EdgeValueMatch } from '../proxy/edge-filters.js';
-import type { EdgeAction, EdgeRule } from '../proxy/edge-table.js';
+import type { ProxyValueMatch } from '../proxy/proxy-filters.js';
+import type { ProxyAction, ProxyRule } from '../proxy/routing-table.js';
 import type { CanarySettings } from './annotations/canary-settings.js';
 
-export function withCanary(main: EdgeRule, canary: EdgeRule, settings: CanarySettings): readonly EdgeRule[] {
+export function withCanary(main: ProxyRule, canary: ProxyRule, settings: CanarySettings): readonly ProxyRule[] {
   if (main.action.kind !== 'forward') return [main]; // A canary must not open a closed path.
   const { header, value, cookie, weight, total } = settings;
-  const when = (name: string, match: Pick<EdgeRule, 'headers' | 'cookies'>, { action }: EdgeRule): EdgeRule => ({
+  const when = (name: string, match: Pick<ProxyRule, 'headers' | 'cookies'>, { action }: ProxyRule): ProxyRule => ({
     ...main,
     ...match,
     id: `${main.id}.${name}`,
     action,
   });
-  const exact = (name: string, text: string): EdgeValueMatch[] => [{ name, kind: 'exact', value: text }];
+  const exact = (name: string, text: string): ProxyValueMatch[] => [{ name, kind: 'exact', value: text }];
   return [
     ...(header && value ? [when('header', { headers: [{ name: header, ...value }] }, canary)] : []),
     ...(header && !value
@@ -31,7 +31,7 @@ export function withCanary(main: EdgeRule, canary: EdgeRule, settings: CanarySet
   ];
 }
 
-function shared(main: EdgeAction, canary: EdgeAction, weight: number, total: number): EdgeAction {
+function shared(main: ProxyAction, canary: ProxyAction, weight: number, total: number): ProxyAction {
   if (main.kind !== 'forward' || canary.kind !== 'forward') return main;
   const weighed = (action: typeof main, share: number) =>
     action.targets.map((target) => ({ ...target, weight: share }));

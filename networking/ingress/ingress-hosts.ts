@@ -1,35 +1,35 @@
 /** Merges the paths of all Ingresses by host. If two Ingresses specify the same path, the older one serves it. */
-import type { EdgeHost, EdgePath, EdgeRule } from '../proxy/edge-table.js';
-import { isHostName } from '../proxy/edge-texts.js';
-import { CLOSED, closedInstead, guardOf } from '../proxy/guarded-rules.js';
+import type { VirtualHost, PathMatch, ProxyRule } from '../proxy/routing-table.js';
+import { isHostName } from '../proxy/safe-strings.js';
+import { CLOSED, failClosed, guardOf } from '../proxy/guarded-rules.js';
 import { isGuarded } from './annotations/ingress-settings.js';
 import type { HostPolicies } from './host-policies.js';
 import { withCanary } from './ingress-canary.js';
-import { edgePath, guardedPath, type IngressPath } from './ingress-paths.js';
+import { toPathMatch, guardedPath, type IngressPath } from './ingress-paths.js';
 import { appRootRule, ruleOf } from './ingress-rule.js';
 import { hostNamesOf, type IngressDraft, type OwnIngress, wwwAliasesOf } from './ingress-sources.js';
 
 interface PathRules {
   /** The path before `guardedPath` widened it. It identifies the entry and decides its precedence. */
-  readonly path: EdgePath;
+  readonly path: PathMatch;
   /** A canary adds rules that also match headers or cookies. The last one matches the path alone. */
-  readonly rules: readonly EdgeRule[];
+  readonly rules: readonly ProxyRule[];
 }
 
 /** Keyed by `keyOf(path)`. */
 type HostRules = Map<string, PathRules>;
 
 const ROOT = { kind: 'prefix', value: '/' } as const;
-const keyOf = ({ kind, value }: EdgePath): string => `${kind} ${value}`;
+const keyOf = ({ kind, value }: PathMatch): string => `${kind} ${value}`;
 const idOf = ({ key }: OwnIngress): string => key.replace('/', '.');
 
-export function hostsOf(draft: IngressDraft, ingresses: readonly OwnIngress[], policies: HostPolicies): EdgeHost[] {
+export function hostsOf(draft: IngressDraft, ingresses: readonly OwnIngress[], policies: HostPolicies): VirtualHost[] {
   const hosts = new Map<string, HostRules>([['', new Map()]]);
   const mains = ingresses.filter(({ settings }) => !settings.canary);
   for (const ingress of mains) addPaths(draft, hosts, ingress, policies);
   for (const ingress of ingresses) if (ingress.settings.canary) addCanary(draft, hosts, ingress, policies);
   addDefaultBackends(draft, hosts, mains, policies);
-  const all = Array.from(hosts, ([name, paths]): EdgeHost => {
+  const all = Array.from(hosts, ([name, paths]): VirtualHost => {
     const scope = policies.of(name).clientCertificate?.scope;
     return {
       name,
@@ -59,9 +59,9 @@ function addPaths(draft: IngressDraft, hosts: Map<string, HostRules>, ingress: O
     hosts.set(host, paths);
     for (const [position, written] of (http?.paths ?? []).entries()) {
       const id = `${idOf(ingress)}.${index}.${position}`;
-      const path = edgePath(written, settings.route.isRegex);
+      const path = toPathMatch(written, settings.route.isRegex);
       if (typeof path === 'string') {
-        refusePath(draft, paths, ingress, { id, written, why: path });
+        rejectPath(draft, paths, ingress, { id, written, why: path });
         continue;
       }
       const matched = isGuarded(settings) ? guardedPath(path, written, policies.of(host).hasRegex) : path;
@@ -71,7 +71,7 @@ function addPaths(draft: IngressDraft, hosts: Map<string, HostRules>, ingress: O
   }
 }
 
-function refusePath(
+function rejectPath(
   draft: IngressDraft,
   paths: HostRules,
   ingress: OwnIngress,
@@ -80,7 +80,7 @@ function refusePath(
   draft.warn(ingress, 'PathRefused', `path ${JSON.stringify(written.path?.slice(0, 100))} ${why}`);
   if (!isGuarded(ingress.settings)) return;
   const path = { kind: 'regex', value: written.path ?? '/' } as const;
-  paths.set(id, { path, rules: closedInstead({ id, source: `Ingress/${ingress.key}`, path, action: CLOSED }, false) });
+  paths.set(id, { path, rules: failClosed({ id, source: `Ingress/${ingress.key}`, path, action: CLOSED }, false) });
 }
 
 function addRule(draft: IngressDraft, paths: HostRules, host: string, ingress: OwnIngress, entry: PathRules): void {
@@ -135,7 +135,7 @@ function addDefaultBackends(
 }
 
 /** Redirects `www.a.example` to `a.example`, or the reverse, unless an Ingress serves that name. */
-function wwwHosts(hosts: ReadonlyMap<string, HostRules>, ingresses: readonly OwnIngress[]): EdgeHost[] {
+function wwwHosts(hosts: ReadonlyMap<string, HostRules>, ingresses: readonly OwnIngress[]): VirtualHost[] {
   const pairs = ingresses.flatMap(wwwAliasesOf).filter(([alias]) => !hosts.has(alias));
   return Array.from(new Map(pairs), ([name, host]) => ({
     name,

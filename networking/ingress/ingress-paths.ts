@@ -1,7 +1,7 @@
 /** Converts the paths of Ingresses to the path matches of a routing table. */
 import { canonicalPath, encodeNonAscii, escapeRegex } from '../proxy/canonical-path.js';
-import type { EdgePath } from '../proxy/edge-table.js';
-import { isToken } from '../proxy/edge-texts.js';
+import type { PathMatch } from '../proxy/routing-table.js';
+import { isToken } from '../proxy/safe-strings.js';
 
 /** Longer than any real path, and short enough for one line of the proxy's configuration. */
 const PATH_CHARS_MAX = 1_000;
@@ -12,7 +12,7 @@ export interface IngressPath {
 }
 
 /** Returns an error message for an invalid path. */
-export function edgePath({ path = '', pathType }: IngressPath, isRegex: boolean): EdgePath | string {
+export function toPathMatch({ path = '', pathType }: IngressPath, isRegex: boolean): PathMatch | string {
   const value = encodeNonAscii(path || '/');
   if (value.length > PATH_CHARS_MAX) return `has more than ${PATH_CHARS_MAX} characters`;
   if (!value.startsWith('/')) return 'does not begin with a slash';
@@ -27,7 +27,7 @@ export function edgePath({ path = '', pathType }: IngressPath, isRegex: boolean)
  * ImplementationSpecific `/admin` also matches `/admin.php`, and one Ingress with regular expressions turns every path
  * of its host into one.
  */
-export function guardedPath(path: EdgePath, written: IngressPath, isRegexHost: boolean): EdgePath {
+export function guardedPath(path: PathMatch, written: IngressPath, isRegexHost: boolean): PathMatch {
   if (path.kind === 'regex' || path.value === '/') return path;
   const source = encodeNonAscii(written.path ?? '');
   const literal = `${escapeRegex(path.value)}${path.kind === 'prefix' && source.endsWith('/') ? '(?:/|$)' : ''}`;

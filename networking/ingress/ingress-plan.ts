@@ -1,18 +1,18 @@
 /** Compiles Ingresses into a routing plan (docs/guides/ingress.md). */
-import type { EdgePlan } from '../proxy/edge-plan.js';
-import { describeFlaw } from './annotations/ingress-settings.js';
+import type { RoutingPlan } from '../proxy/routing-plan.js';
+import { describeAnnotationProblem } from './annotations/ingress-settings.js';
 import { HostPolicies } from './host-policies.js';
 import { hostsOf } from './ingress-hosts.js';
 import { IngressDraft, type IngressSources, ownIngresses } from './ingress-sources.js';
 import { tlsOf } from './ingress-tls.js';
 
-export function ingressPlan(sources: IngressSources): EdgePlan {
+export function planIngresses(sources: IngressSources): RoutingPlan {
   const draft = new IngressDraft(sources);
   const ingresses = ownIngresses(sources);
   if (ingresses.length === 0) return { listeners: [], pools: {}, certificates: {}, notes: [] };
   for (const ingress of ingresses)
     for (const flaw of ingress.settings.flaws)
-      draft.warn(ingress, flaw.closes ? 'NobodyMayPass' : 'AnnotationIgnored', describeFlaw(flaw));
+      draft.warn(ingress, flaw.closes ? 'NobodyMayPass' : 'AnnotationIgnored', describeAnnotationProblem(flaw));
   const tls = tlsOf(draft, ingresses);
   const policies = new HostPolicies(draft, ingresses, tls.securedHosts);
   const hosts = hostsOf(draft, ingresses, policies);

@@ -1,9 +1,9 @@
 /** Converts one path of an Ingress, with its annotations, to a proxy rule. */
 import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
 import { encodeNonAscii } from '../proxy/canonical-path.js';
-import type { EdgeFilters } from '../proxy/edge-filters.js';
-import type { EdgeAction, EdgePath, EdgeRedirect, EdgeRule } from '../proxy/edge-table.js';
-import { substitute } from '../proxy/edge-template.js';
+import type { ProxyFilters } from '../proxy/proxy-filters.js';
+import type { ProxyAction, PathMatch, RedirectAction, ProxyRule } from '../proxy/routing-table.js';
+import { substitute } from '../proxy/template.js';
 import { CLOSED } from '../proxy/guarded-rules.js';
 import type { RuleVariables } from './annotations/template-variables.js';
 import type { HostPolicies } from './host-policies.js';
@@ -11,26 +11,26 @@ import { accessFilters } from './ingress-access.js';
 import { targetOf } from './ingress-backend.js';
 import type { IngressDraft, OwnIngress } from './ingress-sources.js';
 
-export interface RulePlace {
+export interface RuleContext {
   readonly ingress: OwnIngress;
   readonly host: string;
   readonly policies: HostPolicies;
   readonly id: string;
-  readonly path: EdgePath;
+  readonly path: PathMatch;
   /** The path as written in the Ingress. */
   readonly written: { readonly path?: string };
 }
 
-export function ruleOf(draft: IngressDraft, place: RulePlace, backend: IIngressBackend): EdgeRule {
-  const { ingress, host, policies, id, path } = place;
+export function ruleOf(draft: IngressDraft, context: RuleContext, backend: IIngressBackend): ProxyRule {
+  const { ingress, host, policies, id, path } = context;
   const policy = policies.of(host);
   const { route, cors } = ingress.settings;
   const isRedirected = route.tls === 'force' || (route.tls === 'wanted' && policy.hasCertificate);
   // Browsers would apply HSTS for localhost to every development server on the machine.
   const hasHsts = isRedirected && policy.hasCertificate && !/^$|(?:^|\.)localhost$/.test(host);
-  const variables = variablesOf(place, backend);
-  const access = accessFilters(draft, place, variables);
-  const filters = access ? { ...access, ...otherFilters(place, variables) } : { ...(cors && { cors }) };
+  const variables = variablesOf(context, backend);
+  const access = accessFilters(draft, context, variables);
+  const filters = access ? { ...access, ...otherFilters(context, variables) } : { ...(cors && { cors }) };
   return {
     id,
     source: `Ingress/${ingress.key}`,
@@ -38,12 +38,12 @@ export function ruleOf(draft: IngressDraft, place: RulePlace, backend: IIngressB
     ...(isRedirected && { toHttps: { status: 308, port: draft.sources.ports.https } }),
     ...(hasHsts && { hasHsts }),
     ...(Object.keys(filters).length > 0 && { filters }),
-    action: access ? actionOf(draft, place, backend, variables) : CLOSED,
+    action: access ? actionOf(draft, context, backend, variables) : CLOSED,
   };
 }
 
 /** Redirects `/` to the application root. The new rule has the access rules of `rule`, and fails closed with it. */
-export function appRootRule({ filters, ...rule }: EdgeRule, redirect: EdgeRedirect): EdgeRule {
+export function appRootRule({ filters, ...rule }: ProxyRule, redirect: RedirectAction): ProxyRule {
   const { path: _, host: __, ...kept } = filters ?? {};
   return {
     ...rule,
@@ -54,7 +54,7 @@ export function appRootRule({ filters, ...rule }: EdgeRule, redirect: EdgeRedire
   };
 }
 
-const variablesOf = ({ ingress, host, written }: RulePlace, { service }: IIngressBackend): RuleVariables => ({
+const variablesOf = ({ ingress, host, written }: RuleContext, { service }: IIngressBackend): RuleVariables => ({
   ingress_name: ingress.key.slice(ingress.namespace.length + 1),
   location_path: encodeNonAscii(written.path ?? '/').replaceAll('$', '%24'),
   namespace: ingress.namespace,
@@ -63,8 +63,13 @@ const variablesOf = ({ ingress, host, written }: RulePlace, { service }: IIngres
   service_port: String(service?.port?.name ?? service?.port?.number ?? ''),
 });
 
-function actionOf(draft: IngressDraft, place: RulePlace, backend: IIngressBackend, values: RuleVariables): EdgeAction {
-  const { ingress, written } = place;
+function actionOf(
+  draft: IngressDraft,
+  context: RuleContext,
+  backend: IIngressBackend,
+  values: RuleVariables,
+): ProxyAction {
+  const { ingress, written } = context;
   const { route, pool } = ingress.settings;
   if (route.redirect) return { ...route.redirect, location: substitute(route.redirect.location!, values) };
   // Each path has its own cookie. Otherwise two Services on one host would overwrite each other's.
@@ -74,7 +79,7 @@ function actionOf(draft: IngressDraft, place: RulePlace, backend: IIngressBacken
   return { kind: 'forward', targets: [targetOf(draft, ingress, backend, settings)] };
 }
 
-function otherFilters({ ingress, written }: RulePlace, variables: RuleVariables): EdgeFilters {
+function otherFilters({ ingress, written }: RuleContext, variables: RuleVariables): ProxyFilters {
   const { limits, cors, route } = ingress.settings;
   // ingress-nginx skips a rewrite whose target is the path itself: `rewrite-target: /` leaves the paths below `/`
   // alone.

@@ -2,29 +2,29 @@
 import type { IngressItem } from '../../schemas/messages/ingress-feeds.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { EdgeUsers } from '../proxy/edge-filters.js';
-import type { EdgeNote, PlannedPool } from '../proxy/edge-plan.js';
-import { isHostName } from '../proxy/edge-texts.js';
-import { type ReadCertificate, readCertificate } from '../proxy/read-certificate.js';
+import type { BasicAuthFilter } from '../proxy/proxy-filters.js';
+import type { RoutingWarning, PlannedPool } from '../proxy/routing-plan.js';
+import { isHostName } from '../proxy/safe-strings.js';
+import { type ParsedCertificate, readCertificate } from '../proxy/read-certificate.js';
 import { byAge } from '../gateway-api/gateway-sources.js';
-import { type ReadClientTrust, readClientTrust } from '../proxy/read-client-trust.js';
+import { type ParsedClientTrust, readClientTrust } from '../proxy/read-client-trust.js';
 import { readUsers } from '../proxy/read-users.js';
 import { type IngressSettings, ingressSettings } from './annotations/ingress-settings.js';
 
 type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
 
 /** The fields of a Service that routing needs. */
-export type EdgeService = Pick<ServiceItem, 'type' | 'ports' | 'gatewayIP' | 'announcer'>;
+export type RoutedService = Pick<ServiceItem, 'type' | 'ports' | 'gatewayIP' | 'announcer'>;
 
 /** A Secret, parsed for each use that the ingress proxy may have for it. */
-export interface EdgeSecret {
-  readonly certificate: ReadCertificate;
-  readonly users: EdgeUsers['users'];
-  readonly clientTrust: ReadClientTrust;
+export interface ParsedSecret {
+  readonly certificate: ParsedCertificate;
+  readonly users: BasicAuthFilter['users'];
+  readonly clientTrust: ParsedClientTrust;
 }
 
 /** `data` is the Secret's base64-encoded data. */
-export const edgeSecret = (data: Readonly<Record<string, string>> | undefined): EdgeSecret => ({
+export const parseSecret = (data: Readonly<Record<string, string>> | undefined): ParsedSecret => ({
   certificate: readCertificate(data),
   users: readUsers(data),
   clientTrust: readClientTrust(data),
@@ -34,8 +34,8 @@ export interface IngressSources {
   readonly ingresses: Iterable<readonly [ObjectKey, IngressItem]>;
   /** The names of the IngressClasses that Troupe serves. */
   readonly classes: Pick<ReadonlySet<string>, 'has'>;
-  readonly services: Known<EdgeService>;
-  readonly secrets: Known<EdgeSecret>;
+  readonly services: Known<RoutedService>;
+  readonly secrets: Known<ParsedSecret>;
   readonly ports: { readonly http: number; readonly https: number };
 }
 
@@ -69,7 +69,7 @@ export function secretOf(
   { secrets }: IngressSources,
   { namespace }: OwnIngress,
   reference: string,
-): EdgeSecret | string {
+): ParsedSecret | string {
   const key = reference.includes('/') ? reference : `${namespace}/${reference}`;
   if (!key.startsWith(`${namespace}/`)) return `Secret ${key} is not in the namespace of the Ingress`;
   return secrets.get(key) ?? `Secret ${key} was not found`;
@@ -77,12 +77,12 @@ export function secretOf(
 
 export class IngressDraft {
   readonly pools: Record<string, PlannedPool> = {};
-  readonly #notes = new Map<string, EdgeNote>();
+  readonly #notes = new Map<string, RoutingWarning>();
 
   constructor(readonly sources: IngressSources) {}
 
   /** Without duplicates. */
-  get notes(): EdgeNote[] {
+  get notes(): RoutingWarning[] {
     return [...this.#notes.values()];
   }
 

@@ -1,7 +1,7 @@
 /** Computes the addresses in an Ingress's status. */
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { Node } from '../../schemas/meta/object.js';
-import { edgeOf, type TakenListener } from '../proxy/node-edge-condition.js';
+import { ingressProxyOf, type UnavailableListener } from '../proxy/node-condition.js';
 
 /** More addresses than this would not be useful. */
 const ADDRESSES_MAX = 100;
@@ -9,21 +9,21 @@ const ADDRESSES_MAX = 100;
 type Address = NonNullable<NonNullable<NonNullable<IIngress['status']>['loadBalancer']>['ingress']>[number];
 
 /** A node that may serve Ingresses. */
-export interface EdgeNode {
+export interface IngressNode {
   readonly name: string;
   readonly serves: readonly string[];
   /** The node's addresses, until its agent has reported. Those that are already in a status are kept. */
   readonly undecided: readonly string[];
   readonly problem?: string;
-  readonly taken?: readonly TakenListener[];
+  readonly taken?: readonly UnavailableListener[];
 }
 
 /** Returns undefined for a node that is not ready or is being deleted, since clients cannot reach it. */
-export function edgeNode(node: Node): EdgeNode | undefined {
+export function toIngressNode(node: Node): IngressNode | undefined {
   const { metadata, status } = node;
   const isReady = status?.conditions?.some(({ type, status: state }) => type === 'Ready' && state === 'True');
   if (!isReady || metadata.deletionTimestamp) return undefined;
-  const edge = edgeOf(node);
+  const edge = ingressProxyOf(node);
   const own = (status?.addresses ?? []).map(({ address }) => address);
   return {
     name: metadata.name,
@@ -47,7 +47,7 @@ export const isOwnStatus = (addresses: readonly Address[]): boolean =>
   addresses.length > 0 && addresses.every(({ ports }) => ports?.map(({ port }) => port).join() === '80,443');
 
 /** The addresses at which clients reach the nodes. `known` lists the addresses that were reported before. */
-export function servedAt(nodes: Iterable<EdgeNode>, known: Iterable<string>): string[] {
+export function servedAt(nodes: Iterable<IngressNode>, known: Iterable<string>): string[] {
   const before = [...new Set(known)];
   const all = Array.from(nodes, ({ serves, undecided }) => [
     ...serves,
@@ -57,7 +57,7 @@ export function servedAt(nodes: Iterable<EdgeNode>, known: Iterable<string>): st
 }
 
 /** `before` is the current status. */
-export function addressesAt(nodes: Iterable<EdgeNode>, before: readonly Address[]): Address[] {
+export function addressesAt(nodes: Iterable<IngressNode>, before: readonly Address[]): Address[] {
   const known = before.flatMap(({ ip }) => ip ?? []);
   return servedAt(nodes, known)
     .slice(0, ADDRESSES_MAX)

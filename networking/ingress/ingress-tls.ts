@@ -1,23 +1,23 @@
 /** Chooses the certificate for each host: that of the oldest Ingress with a valid one. */
-import type { EdgeCertificate, EdgeServerName } from '../proxy/edge-table.js';
-import { isHostName } from '../proxy/edge-texts.js';
-import { isFor, type ReadCertificate } from '../proxy/read-certificate.js';
+import type { ProxyCertificate, ServerName } from '../proxy/routing-table.js';
+import { isHostName } from '../proxy/safe-strings.js';
+import { coversHost, type ParsedCertificate } from '../proxy/read-certificate.js';
 import { isGuarded } from './annotations/ingress-settings.js';
 import { targetOf } from './ingress-backend.js';
 import { hostNamesOf, type IngressDraft, type OwnIngress, wwwAliasesOf } from './ingress-sources.js';
 
 export interface IngressTls {
-  readonly names: readonly EdgeServerName[];
-  readonly certificates: Readonly<Record<string, EdgeCertificate>>;
+  readonly names: readonly ServerName[];
+  readonly certificates: Readonly<Record<string, ProxyCertificate>>;
   /** The hosts for which some Ingress provides a certificate. All their paths are redirected to HTTPS. */
   readonly securedHosts: ReadonlySet<string>;
 }
 
-type Certificate = Exclude<ReadCertificate, { readonly flaw: string }>;
+type Certificate = Exclude<ParsedCertificate, { readonly flaw: string }>;
 
 const NAMES_SHOWN_MAX = 5;
 
-export const serverName = (name: string, rest: Omit<EdgeServerName, 'name'>): EdgeServerName => ({
+export const serverName = (name: string, rest: Omit<ServerName, 'name'>): ServerName => ({
   name,
   ...(name.startsWith('*') && { labels: 'one' }),
   ...rest,
@@ -26,8 +26,8 @@ export const serverName = (name: string, rest: Omit<EdgeServerName, 'name'>): Ed
 export const wildcardOf = (host: string): string => host.replace(/^[^.]+/, '*');
 
 export function tlsOf(draft: IngressDraft, ingresses: readonly OwnIngress[]): IngressTls {
-  const names = new Map<string, EdgeServerName>();
-  const certificates: Record<string, EdgeCertificate> = {};
+  const names = new Map<string, ServerName>();
+  const certificates: Record<string, ProxyCertificate> = {};
   const assign = (name: string, { id, chain, key }: Certificate) => {
     if (names.has(name) || (name && !isHostName(name))) return;
     names.set(name, serverName(name, { mode: 'http', certificates: [id] }));
@@ -43,7 +43,7 @@ export function tlsOf(draft: IngressDraft, ingresses: readonly OwnIngress[]): In
     const listed = new Set(ingress.tls?.flatMap(({ hosts = [] }) => hosts));
     for (const host of [...hostNamesOf(ingress), ...wwwAliasesOf(ingress).map(([alias]) => alias)]) {
       // As in ingress-nginx, a certificate also serves the hosts of its Ingress that only the certificate lists.
-      const covering = entries.find((certificate) => isFor(certificate.names, host));
+      const covering = entries.find((certificate) => coversHost(certificate.names, host));
       if (covering && !listed.has(wildcardOf(host))) assign(host, covering);
       const wantsWildcard = listed.has(host) || listed.has(wildcardOf(host));
       if (wantsWildcard && names.get(wildcardOf(host))?.certificates) securedHosts.add(host);
@@ -63,7 +63,7 @@ function assignListed(
     const read = secretName ? certificateOf(draft, ingress, secretName) : undefined;
     if (!read || 'flaw' in read) return [];
     for (const name of hosts?.length ? hosts : hostNamesOf(ingress)) {
-      if (name && !isFor(read.names, name))
+      if (name && !coversHost(read.names, name))
         warnOfNames(draft, ingress, `${ingress.namespace}/${secretName}`, read.names, name);
       assign(name, read);
     }
@@ -90,7 +90,7 @@ function warnOfNames(
 /** Forwards connections for the Ingress's hosts without terminating TLS, unless that would bypass an access rule. */
 function passThrough(
   draft: IngressDraft,
-  names: Map<string, EdgeServerName>,
+  names: Map<string, ServerName>,
   ingress: OwnIngress,
   guardedHosts: ReadonlySet<string>,
 ): void {
@@ -108,7 +108,7 @@ function passThrough(
 }
 
 /** Without a valid certificate, the host gets the node's self-signed one and HTTP is not redirected. */
-function certificateOf(draft: IngressDraft, ingress: OwnIngress, name: string): ReadCertificate | undefined {
+function certificateOf(draft: IngressDraft, ingress: OwnIngress, name: string): ParsedCertificate | undefined {
   const key = `${ingress.namespace}/${name}`;
   const read = draft.sources.secrets.get(key)?.certificate;
   if (!read) draft.warn(ingress, 'CertificateNotFound', `Secret ${key} was not found`);

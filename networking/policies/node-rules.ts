@@ -1,6 +1,6 @@
 /** Computes the NetworkPolicy rules that one node needs for its own pods. */
 import { type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
-import type { Passage, PolicyPassages } from './passages.js';
+import type { AllowRule, CompiledPolicy } from './compile-policy.js';
 import { elementsOf, type PodSet, type PolicyPod } from './pod-sets.js';
 
 /** The policies that apply to a pod in each direction. Absent: all traffic is allowed. */
@@ -13,22 +13,22 @@ export interface NodeRules {
   /** Every pod on the node by uid, including those that no policy selects. */
   readonly pods: ReadonlyMap<string, PodPolicies>;
   /** The allow rules of each policy and direction, keyed by `in/namespace/policy` or `out/namespace/policy`. */
-  readonly policies: ReadonlyMap<string, readonly Passage[]>;
+  readonly policies: ReadonlyMap<string, readonly AllowRule[]>;
   /** The pod sets that the allow rules refer to. */
   readonly sets: ReadonlyMap<string, PodSet>;
 }
 
 /** Keyed by `namespace/name`. */
-export type Policies = ReadonlyMap<string, PolicyPassages>;
+export type Policies = ReadonlyMap<string, CompiledPolicy>;
 
 /** `pods` are the pods on the node. */
 export function nodeRules(pods: Iterable<PolicyPod>, policies: Policies): NodeRules {
   const byNamespace = Map.groupBy(policies, ([, { namespace }]) => namespace);
-  const used = new Map<string, readonly Passage[]>();
+  const used = new Map<string, readonly AllowRule[]>();
   const sets = new Map<string, PodSet>();
-  const use = (name: string, passages: readonly Passage[], { sets: all }: PolicyPassages): string => {
-    if (!used.has(name)) for (const set of passages.flatMap(setsOf)) sets.set(set, all.get(set)!);
-    used.set(name, passages);
+  const use = (name: string, allowRules: readonly AllowRule[], { sets: all }: CompiledPolicy): string => {
+    if (!used.has(name)) for (const set of allowRules.flatMap(setsOf)) sets.set(set, all.get(set)!);
+    used.set(name, allowRules);
     return name;
   };
   const policiesOf = ({ namespace, labels }: PolicyPod): PodPolicies => {
@@ -40,7 +40,7 @@ export function nodeRules(pods: Iterable<PolicyPod>, policies: Policies): NodeRu
   return { pods: new Map([...pods].map((pod) => [pod.uid, policiesOf(pod)])), policies: used, sets };
 }
 
-const setsOf = ({ pods, ends }: Passage): readonly string[] => [pods, ends].filter((set) => set !== undefined);
+const setsOf = ({ pods, ends }: AllowRule): readonly string[] => [pods, ends].filter((set) => set !== undefined);
 
 /** Returns the elements of a set, given all pods in the cluster. */
 export function membersOf(

@@ -4,11 +4,11 @@
  * no policies.
  */
 import type { NodeRules, PodPolicies } from './node-rules.js';
-import type { Passage } from './passages.js';
+import type { AllowRule } from './compile-policy.js';
 import type { FeedName } from '../../schemas/messages/node-link-feeds.js';
 
 /** The item's type depends on its key: `on`, `pod UID`, `in/namespace/policy` or `out/…`, and `SET ELEMENT`. */
-export type PolicyItem = true | PodPolicies | readonly Passage[];
+export type PolicyItem = true | PodPolicies | readonly AllowRule[];
 
 export const policyFeed: FeedName<PolicyItem> = { name: 'policies' };
 
@@ -31,12 +31,12 @@ export const memberItem = (set: string, element: string): string => `${set} ${el
 export interface ReadPolicies {
   /** By pod uid. */
   readonly pods: ReadonlyMap<string, PodPolicies>;
-  readonly policies: ReadonlyMap<string, readonly Passage[]>;
+  readonly policies: ReadonlyMap<string, readonly AllowRule[]>;
 }
 
 /** The inverse of `ruleItems`. */
 export function readPolicies(items: ReadonlyMap<string, PolicyItem>): ReadPolicies {
-  const [pods, policies] = [new Map<string, PodPolicies>(), new Map<string, readonly Passage[]>()];
+  const [pods, policies] = [new Map<string, PodPolicies>(), new Map<string, readonly AllowRule[]>()];
   for (const [key, item] of items) {
     if (item === true) continue;
     if (isPassages(item)) policies.set(key, item);
@@ -45,7 +45,7 @@ export function readPolicies(items: ReadonlyMap<string, PolicyItem>): ReadPolici
   return { pods, policies };
 }
 
-const isPassages = (item: PodPolicies | readonly Passage[]): item is readonly Passage[] => Array.isArray(item);
+const isPassages = (item: PodPolicies | readonly AllowRule[]): item is readonly AllowRule[] => Array.isArray(item);
 
 /** Returns undefined if the key is not that of a set member. */
 export function readMember(key: string): { readonly set: string; readonly element: string } | undefined {

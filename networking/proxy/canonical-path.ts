@@ -1,5 +1,5 @@
 /** Normalizes paths for route matching. HAProxy applies the same normalization to each request, in `paths.lua`. */
-import type { EdgePath } from './edge-table.js';
+import type { PathMatch } from './routing-table.js';
 
 /** Bytes that stay percent-encoded: all except the characters that RFC 3986 allows in a path. */
 const ENCODED = /[^\w!$&'()*+,./:;=@~-]/g;
@@ -24,7 +24,7 @@ export function canonicalPath(path: string): string {
 }
 
 /** Converts a rule's path so that it matches canonical paths. In a regular expression, `\x20` becomes `%20`. */
-export function routedPath(path: EdgePath): EdgePath {
+export function canonicalPathMatch(path: PathMatch): PathMatch {
   if (path.kind !== 'regex') return { ...path, value: canonicalPath(path.value) };
   const value = path.value.replaceAll(/\\x(20|[89a-f][\da-f])/gi, (_, hex: string) => `%${hex.toUpperCase()}`);
   return { ...path, value };

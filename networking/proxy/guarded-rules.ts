@@ -3,14 +3,14 @@
  * so a guarded rule that cannot be served fails closed.
  */
 import { escapeRegex } from './canonical-path.js';
-import type { EdgeAction, EdgePath, EdgeRule } from './edge-table.js';
+import type { ProxyAction, PathMatch, ProxyRule } from './routing-table.js';
 
-export const CLOSED: EdgeAction = { kind: 'answer', status: 503, reason: 'closed' };
+export const CLOSED: ProxyAction = { kind: 'answer', status: 503, reason: 'closed' };
 
-const isClosed = (action: EdgeAction): boolean => action.kind === 'answer' && action.reason === 'closed';
+const isClosed = (action: ProxyAction): boolean => action.kind === 'answer' && action.reason === 'closed';
 
 /** Returns a key that is equal for rules that admit the same clients, or undefined for an unrestricted rule. */
-export function guardOf({ filters = {}, action }: Pick<EdgeRule, 'filters' | 'action'>): string | undefined {
+export function guardOf({ filters = {}, action }: Pick<ProxyRule, 'filters' | 'action'>): string | undefined {
   // A route filter that cannot be applied may be one that authenticates.
   if (isClosed(action) || (action.kind === 'answer' && action.reason === 'invalid-filter')) return 'closed';
   const { allowedSources, deniedSources, users, forwardAuth, clientCertificate, satisfiesAny } = filters;
@@ -22,7 +22,7 @@ export function guardOf({ filters = {}, action }: Pick<EdgeRule, 'filters' | 'ac
  * Replaces a rule that cannot be served: with nothing if it was unrestricted, else with a rule that rejects at least
  * its paths.
  */
-export function closedInstead(rule: EdgeRule, isPathValid: boolean): EdgeRule[] {
+export function failClosed(rule: ProxyRule, isPathValid: boolean): ProxyRule[] {
   if (guardOf(rule) === undefined) return [];
   const { id, source, path } = rule;
   return [{ id, source, path: isPathValid ? path : literalStart(path), action: CLOSED }];
@@ -31,7 +31,7 @@ export function closedInstead(rule: EdgeRule, isPathValid: boolean): EdgeRule[] 
 const LITERAL_CHARS_MAX = 200;
 
 /** Matches every path that begins with the literal text at the start of an invalid path or regular expression. */
-function literalStart({ value }: EdgePath): EdgePath {
+function literalStart({ value }: PathMatch): PathMatch {
   const literal = /^\/[\w/-]*(?![*?{])/.exec(value.slice(0, LITERAL_CHARS_MAX))?.[0];
   const hasAlternatives = value.replaceAll(/\([^()]*\)/g, '').includes('|');
   return { kind: 'regex', value: escapeRegex(literal && !hasAlternatives ? literal : '/'), ignoresCase: true };

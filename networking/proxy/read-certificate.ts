@@ -4,10 +4,10 @@
  */
 import { createPrivateKey, hash, X509Certificate } from 'node:crypto';
 import { pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
-import type { EdgeCertificate } from './edge-table.js';
+import type { ProxyCertificate } from './routing-table.js';
 
-export type ReadCertificate =
-  | (EdgeCertificate & {
+export type ParsedCertificate =
+  | (ProxyCertificate & {
       readonly id: string;
       /** The DNS names that the certificate is valid for. */
       readonly names: readonly string[];
@@ -18,13 +18,13 @@ export const namesIn = ({ subjectAltName = '' }: Pick<X509Certificate, 'subjectA
   Array.from(subjectAltName.matchAll(/DNS:([^,\s]+)/g), ([, name]) => name!.toLowerCase());
 
 /** Matches as browsers do: `*.example` covers one label. A wildcard host needs the same wildcard in the certificate. */
-export const isFor = (names: readonly string[], host: string): boolean =>
+export const coversHost = (names: readonly string[], host: string): boolean =>
   names.includes(host) || names.includes(host.replace(/^[^.]+/, '*'));
 
 const RSA_BITS_MIN = 2_048;
 
 /** `data` is the base64-encoded data of a Secret of type `kubernetes.io/tls`. */
-export function readCertificate(data: Readonly<Record<string, string>> = {}): ReadCertificate {
+export function readCertificate(data: Readonly<Record<string, string>> = {}): ParsedCertificate {
   const [chainText, keyText] = [data['tls.crt'], data['tls.key']].map((one = '') =>
     Buffer.from(one, 'base64').toString('latin1'),
   );

@@ -1,17 +1,17 @@
 /** Reads the CAs and revocation lists for client certificates from a Secret. The PEM is re-encoded, not copied. */
 import { createSecureContext } from 'node:tls';
 import { pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
-import type { EdgeClientTrust } from './edge-table.js';
-import { readAuthorities } from './read-authorities.js';
+import type { ClientCaBundle } from './routing-table.js';
+import { readCaBundle } from './read-ca-bundle.js';
 
-export type ReadClientTrust = EdgeClientTrust | { readonly flaw: string };
+export type ParsedClientTrust = ClientCaBundle | { readonly flaw: string };
 
 /** `data` is the Secret's base64-encoded data. */
-export function readClientTrust(data: Readonly<Record<string, string>> = {}): ReadClientTrust {
+export function readClientTrust(data: Readonly<Record<string, string>> = {}): ParsedClientTrust {
   const [bundle = '', list = ''] = [data['ca.crt'], data['ca.crl']].map((value = '') =>
     Buffer.from(value, 'base64').toString('latin1'),
   );
-  const read = readAuthorities({ 'ca.crt': bundle });
+  const read = readCaBundle({ 'ca.crt': bundle });
   if ('flaw' in read) return read;
   if (list === '') return { authorities: read.pem };
   const revoked = revocationLists(list);

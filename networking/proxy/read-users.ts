@@ -1,8 +1,8 @@
 /** Reads basic authentication users from a Secret: an `htpasswd` file in the key `auth`, or one key per user. */
-import type { EdgeUsers } from './edge-filters.js';
-import { isToken } from './edge-texts.js';
+import type { BasicAuthFilter } from './proxy-filters.js';
+import { isToken } from './safe-strings.js';
 
-type EdgeUser = EdgeUsers['users'][number];
+type BasicAuthUser = BasicAuthFilter['users'][number];
 
 /** MD5, SHA-256, SHA-512, bcrypt and yescrypt, which crypt(3) verifies. */
 const CRYPT_HASH = /^\$(?:1|5|6|2[aby]|y)\$[\w./$=,]+$/;
@@ -21,7 +21,7 @@ const decode = (base64: string): string => Buffer.from(base64, 'base64').toStrin
  * `data` is the Secret's base64-encoded data. Entries in other formats are skipped, and the first entry for a name
  * wins.
  */
-export function readUsers(data: Readonly<Record<string, string>> = {}): readonly EdgeUser[] {
+export function readUsers(data: Readonly<Record<string, string>> = {}): readonly BasicAuthUser[] {
   const { auth } = data;
   if (auth === undefined)
     return Object.entries(data).flatMap(([name, hash]) => (isHash(hash) ? [{ name, hash: decode(hash) }] : []));

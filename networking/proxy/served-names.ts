@@ -1,8 +1,8 @@
 /** Finds the hostnames that a routing table serves at the nodes' own addresses. Catch-all rules do not count. */
-import type { EdgeTable } from './edge-table.js';
+import type { RoutingTable } from './routing-table.js';
 
 /** Returns a predicate for lower-case names, whose cost does not depend on the number of hosts. */
-export function servedNames({ listeners }: Pick<EdgeTable, 'listeners'>): (name: string) => boolean {
+export function servedNames({ listeners }: Pick<RoutingTable, 'listeners'>): (name: string) => boolean {
   const [exact, one, any] = Array.from({ length: 3 }, () => new Set<string>());
   for (const { address, serves } of listeners) {
     if (address !== undefined || serves.protocol === 'TCP') continue;

@@ -4,7 +4,7 @@
  */
 import type { Node, Service } from '../../schemas/meta/object.js';
 import { announcerIn } from '../../schemas/addresses/balancer-pool.js';
-import { portText } from './fronts.js';
+import { portText } from './frontends.js';
 import { takenPortsOf } from './node-network-condition.js';
 
 /** More addresses than this in a status would not be useful. */
@@ -74,7 +74,7 @@ export interface BalancerPlan {
   /** Sorted by node name. */
   readonly addresses: readonly string[];
   /** Why other nodes do not expose the Service, one line per reason. */
-  readonly hurdles: readonly string[];
+  readonly obstacles: readonly string[];
 }
 
 /**
@@ -87,16 +87,16 @@ export function planBalancer(
   others: readonly BalancedService[],
   served: ReadonlySet<string> | undefined,
 ): BalancerPlan {
-  const hurdles = new Set<string>();
+  const obstacles = new Set<string>();
   const isFree = ({ name, address, taken }: BalancerNode): boolean => {
     const own = service.ports.filter((port) => taken.includes(port));
-    if (own.length > 0) hurdles.add(`a process on node ${name} is already listening on port ${own.join(', ')}`);
+    if (own.length > 0) obstacles.add(`a process on node ${name} is already listening on port ${own.join(', ')}`);
     const rival = others.find(({ addresses }) => addresses.includes(address));
     const port = rival?.ports.find((one) => service.ports.includes(one));
-    if (rival && port) hurdles.add(`port ${port} of the nodes is already used by Service ${rival.key}`);
+    if (rival && port) obstacles.add(`port ${port} of the nodes is already used by Service ${rival.key}`);
     return own.length === 0 && port === undefined;
   };
   const chosen = nodes.filter(({ name }) => served?.has(name) !== false).filter(isFree);
   const sorted = chosen.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  return { addresses: sorted.slice(0, ADDRESSES_MAX).map(({ address }) => address), hurdles: [...hurdles] };
+  return { addresses: sorted.slice(0, ADDRESSES_MAX).map(({ address }) => address), obstacles: [...obstacles] };
 }

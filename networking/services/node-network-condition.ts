@@ -12,7 +12,7 @@ const UNSERVED = 'OnlyPodsAreConnected';
 // Released versions parse this part of the message, so its wording must not change.
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 
-export interface NodeNetworkSaid {
+export interface NetworkCondition {
   readonly reason: string;
   readonly message: string;
 }
@@ -21,7 +21,7 @@ export interface NodeNetworkSaid {
  * `taken` lists the ports, such as `80/TCP`, that Services cannot use on the node's own address. It is undefined if the
  * node does not route Service addresses.
  */
-export function networkSaid(taken: readonly string[] | undefined): NodeNetworkSaid {
+export function toNetworkCondition(taken: readonly string[] | undefined): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
   const but = taken.length > 0 ? `; ${TAKEN}${taken.join(', ')}` : '';
   return { reason: SERVED, message: `Service addresses are routed to their pods${but}` };
@@ -29,7 +29,7 @@ export function networkSaid(taken: readonly string[] | undefined): NodeNetworkSa
 
 /** Reads back the ports that were passed to `toNetworkCondition`. */
 export function takenPortsOf({ status }: Node): readonly string[] | undefined {
-  const said = status?.conditions?.find(({ type }) => type === NETWORK_CONDITION);
-  if (said?.reason !== SERVED) return undefined;
-  return said.message?.split(TAKEN)[1]?.split(', ') ?? [];
+  const condition = status?.conditions?.find(({ type }) => type === NETWORK_CONDITION);
+  if (condition?.reason !== SERVED) return undefined;
+  return condition.message?.split(TAKEN)[1]?.split(', ') ?? [];
 }

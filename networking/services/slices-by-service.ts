@@ -17,7 +17,7 @@ export class SlicesByService {
   /**
    * Records that a slice changed or was deleted. Returns the affected Services: two if the slice moved between them.
    */
-  note(slice: string): readonly string[] {
+  update(slice: string): readonly string[] {
     const [before, item] = [this.#serviceOf.get(slice), this.items().get(slice)];
     const now = item?.service;
     if (before === now) return now === undefined ? NONE : [now];

@@ -77,7 +77,7 @@ export class FeedRecords implements ClusterRecords {
   }
 
   #follow(keys: readonly string[]): void {
-    for (const key of keys) this.#slicesOf.note(key);
+    for (const key of keys) this.#slicesOf.update(key);
     this.#changed();
   }
 

@@ -1,16 +1,16 @@
 /** Keeps this node's HAProxy as Ingresses, Services and their pods want it. What changes while it works is taken together. */
 import { getServers } from 'node:dns';
 import type { Timer } from '../../runtime/process/clock.js';
-import { countsOn, type EdgePlan, tableOf } from '../../networking/proxy/edge-plan.js';
-import { mergedPlan } from '../../networking/proxy/merged-plan.js';
-import type { EdgeTable } from '../../networking/proxy/edge-table.js';
-import type { EdgeTold, TakenPlace } from '../../networking/proxy/edge-told.js';
-import { ingressPlan } from '../../networking/ingress/ingress-plan.js';
-import { mentionedSecrets } from '../../networking/ingress/mentioned-secrets.js';
+import { routesNewClientsTo, type RoutingPlan, buildRoutingTable } from '../../networking/proxy/routing-plan.js';
+import { mergePlans } from '../../networking/proxy/merge-plans.js';
+import type { RoutingTable } from '../../networking/proxy/routing-table.js';
+import type { IngressProxyStatus, UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
+import { planIngresses } from '../../networking/ingress/ingress-plan.js';
+import { referencedSecrets } from '../../networking/ingress/referenced-secrets.js';
 import { servedClasses } from '../../networking/ingress/served-classes.js';
-import type { NodeEdge, TakenListener } from '../../networking/proxy/node-edge-condition.js';
-import { type EdgeSecret, edgeSecret } from '../../networking/ingress/ingress-sources.js';
-import { type ReadAuthorities, readAuthorities } from '../../networking/proxy/read-authorities.js';
+import type { NodeIngressProxy, UnavailableListener } from '../../networking/proxy/node-condition.js';
+import { type ParsedSecret, parseSecret } from '../../networking/ingress/ingress-sources.js';
+import { type ParsedCaBundle, readCaBundle } from '../../networking/proxy/read-ca-bundle.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages/ingress-proxy-node-feed.js';
@@ -35,28 +35,28 @@ const COLLECT_MS = 20;
 /** Somebody may have killed HAProxy, installed it, or given a port back. */
 const CHECK_MS = 5_000;
 const PORTS = { http: 80, https: 443 } as const;
-const EMPTY: EdgeTable = { listeners: [], pools: {}, certificates: {} };
+const EMPTY: RoutingTable = { listeners: [], pools: {}, certificates: {} };
 
 export class EdgeFollower {
   readonly #feeds;
   readonly #slicesOf: SlicesByService;
-  readonly #secrets: ReadConfig<Secret, EdgeSecret>;
-  readonly #authorities: ReadConfig<ConfigMap, ReadAuthorities>;
+  readonly #secrets: ReadConfig<Secret, ParsedSecret>;
+  readonly #authorities: ReadConfig<ConfigMap, ParsedCaBundle>;
   readonly #gateways: HeardGateways;
   readonly requests: RequestLog;
   #driver: EdgeDriver | undefined;
-  #plan: EdgePlan | undefined;
+  #plan: RoutingPlan | undefined;
   /** More than ends may have changed since it was made. */
   #isPlanOld = true;
   /** What is served. */
   #table = EMPTY;
   /** Of which it was made, for a node in which zone. */
-  #made: { readonly plan: EdgePlan; readonly zone: string | undefined } | undefined;
+  #made: { readonly plan: RoutingPlan; readonly zone: string | undefined } | undefined;
   /** Services whose ends may be others than in the table. */
   #moved = new Set<string>();
   #isNamed = servedNames(EMPTY);
   #podsAddress: string | undefined;
-  #taken: readonly TakenPlace[] = [];
+  #taken: readonly UnavailableAddress[] = [];
   #refused: readonly string[] = [];
   #problem: string | undefined;
   #changedMs: number | undefined;
@@ -70,7 +70,7 @@ export class EdgeFollower {
   constructor(
     private readonly parts: EdgeParts,
     private readonly agent: EdgeAgent,
-    private readonly say: (edge: NodeEdge | undefined) => void,
+    private readonly say: (edge: NodeIngressProxy | undefined) => void,
   ) {
     const { feeds, edgeSecrets, edgeAuthorities } = agent;
     const ofPlan = {
@@ -82,14 +82,14 @@ export class EdgeFollower {
     this.#feeds = { ...ofPlan, ends: feeds.hear(endpointSliceFeed), zones: feeds.hear(zoneFeed) };
     const { ends } = this.#feeds;
     this.#slicesOf = new SlicesByService(() => ends.items);
-    for (const key of ends.items.keys()) this.#slicesOf.note(key); // Others may hear them already.
+    for (const key of ends.items.keys()) this.#slicesOf.update(key); // Others may hear them already.
     this.requests = new RequestLog(parts.folder, parts.requestLog);
-    this.#secrets = new ReadConfig(edgeSecrets, ({ data }) => edgeSecret(data));
-    this.#authorities = new ReadConfig(edgeAuthorities, ({ data }) => readAuthorities(data));
+    this.#secrets = new ReadConfig(edgeSecrets, ({ data }) => parseSecret(data));
+    this.#authorities = new ReadConfig(edgeAuthorities, ({ data }) => readCaBundle(data));
     this.#gateways = new HeardGateways(feeds, () => this.#replan());
     for (const feed of Object.values(ofPlan)) feed.onChange(() => this.#replan());
     ends.onChange((keys) => {
-      for (const key of keys) for (const service of this.#slicesOf.note(key)) this.#moved.add(service);
+      for (const key of keys) for (const service of this.#slicesOf.update(key)) this.#moved.add(service);
       this.#wake();
     });
     edgeSecrets.onChange((key) => {
@@ -115,10 +115,10 @@ export class EdgeFollower {
 
   /** Until its first round is over, HAProxy has whatever an earlier agent has left. Nobody is to wait for an edge that fails. */
   countsOn(address: string): boolean {
-    return this.#problem === undefined && (this.#changedMs === undefined || countsOn(this.#table, address));
+    return this.#problem === undefined && (this.#changedMs === undefined || routesNewClientsTo(this.#table, address));
   }
 
-  told(): EdgeTold {
+  told(): IngressProxyStatus {
     return toldEdge(this.#table, {
       ...this.parts,
       taken: this.#taken,
@@ -193,34 +193,40 @@ export class EdgeFollower {
     this.say(this.#state());
   }
 
-  async #planned(): Promise<EdgePlan> {
+  async #planned(): Promise<RoutingPlan> {
     const { services, nodes } = this.#feeds;
     const classes = servedClasses(this.#feeds.classes.items);
     const isServing = isIngressProxyNode(nodes.items, this.parts.node);
     const own = isServing ? [...this.#feeds.ingresses.items].filter(([, { className }]) => classes.has(className)) : [];
-    const named = own.flatMap(([key, item]) => mentionedSecrets(key, item));
+    const named = own.flatMap(([key, item]) => referencedSecrets(key, item));
     const all = new Set([...named, ...(isServing ? this.#gateways.secrets : [])]);
     const now = this.parts.clock.monotonic();
     await this.#secrets.follow(all, now);
     await this.#authorities.follow(new Set(isServing ? this.#gateways.authorities : []), now);
     const sources = { services: services.items, secrets: this.#secrets.known };
     const authorities = this.#authorities.known;
-    const ingresses = ingressPlan({ ...sources, ingresses: own, classes, ports: PORTS });
+    const ingresses = planIngresses({ ...sources, ingresses: own, classes, ports: PORTS });
     const { reachedAt: addresses } = this.parts;
-    return isServing ? mergedPlan(this.#gateways.plan({ ...sources, authorities, addresses }), ingresses) : ingresses;
+    return isServing ? mergePlans(this.#gateways.plan({ ...sources, authorities, addresses }), ingresses) : ingresses;
   }
 
   /** A pod's coming costs its own Service alone. */
-  #tableOf(plan: EdgePlan, zone: string | undefined): EdgeTable {
+  #tableOf(plan: RoutingPlan, zone: string | undefined): RoutingTable {
     const moved = this.#moved;
     this.#moved = new Set(); // What moves from here on is for the next round.
     const isKept = plan === this.#made?.plan && zone === this.#made.zone;
     const keptOf = (id: string, service: string) => (isKept && !moved.has(service) ? this.#table.pools[id] : undefined);
     const { items } = this.#feeds.services;
-    return tableOf(plan, items, (service) => this.#slicesOf.of(service), { node: this.parts.node, zone }, keptOf);
+    return buildRoutingTable(
+      plan,
+      items,
+      (service) => this.#slicesOf.of(service),
+      { node: this.parts.node, zone },
+      keptOf,
+    );
   }
 
-  async #serve(table: EdgeTable): Promise<void> {
+  async #serve(table: RoutingTable): Promise<void> {
     if (table.listeners.length === 0 && !this.#driver) {
       const { removeEdge } = await import('./remove-edge.js');
       return removeEdge(this.parts.folder);
@@ -240,7 +246,10 @@ export class EdgeFollower {
   }
 
   /** What another program has is left to it, and tried again later. */
-  async #placeOf(table: EdgeTable, driver: EdgeDriver): Promise<EdgePlace & { readonly taken: ReadonlySet<string> }> {
+  async #placeOf(
+    table: RoutingTable,
+    driver: EdgeDriver,
+  ): Promise<EdgePlace & { readonly taken: ReadonlySet<string> }> {
     const { folder, addresses, ports, clock, makeCertificate } = this.parts;
     const podsAddress = this.#podsAddress;
     const own = await driver.places();
@@ -267,7 +276,7 @@ export class EdgeFollower {
   }
 
   /** An address of the pool is at one node at a time, so nothing is wrong where it is absent. */
-  #withheld({ listeners }: EdgeTable, taken: readonly TakenPlace[]): TakenListener[] {
+  #withheld({ listeners }: RoutingTable, taken: readonly UnavailableAddress[]): UnavailableListener[] {
     return listeners.flatMap((listener) => {
       const places = placesOf(listener, this.parts);
       const isElsewhere = (why: string) => listener.address !== undefined && why === NO_SUCH_ADDRESS;
@@ -276,7 +285,7 @@ export class EdgeFollower {
     });
   }
 
-  #state(): NodeEdge | undefined {
+  #state(): NodeIngressProxy | undefined {
     const ofWeb = this.#taken.filter(({ place }) => this.#isForWeb(place));
     const taken = this.#withheld(this.#table, this.#taken).filter(({ place }) => !this.#isForWeb(place));
     const isServing = this.#table.listeners.length > 0 && ofWeb.length === 0;

@@ -1,10 +1,10 @@
 /** Whether this machine lets somebody listen, and who is in the way. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
-import type { TakenPlace } from '../../networking/proxy/edge-told.js';
+import type { UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
 
 /** Of these, `127.0.0.1:80`, those where nobody can listen now. A port is tried for a moment, and given back. */
-export async function takenPlaces(places: readonly string[]): Promise<TakenPlace[]> {
+export async function takenPlaces(places: readonly string[]): Promise<UnavailableAddress[]> {
   const tried = await Promise.all(places.map(async (place) => ({ place, code: await failureAt(place) })));
   return tried.flatMap(({ place, code }) => (code === undefined ? [] : [{ place, why: whyOf(place, code) }]));
 }

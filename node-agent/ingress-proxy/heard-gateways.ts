@@ -1,6 +1,10 @@
 /** Gateways, their routes and what else decides about them, as this node has heard it. */
-import { type GatewayPlan, gatewayPlan } from '../../networking/gateway-api/gateway-plan.js';
-import { gatewayAuthorities, gatewaySecrets, policyAuthorities } from '../../networking/gateway-api/gateway-secrets.js';
+import { type GatewayPlan, planGateways } from '../../networking/gateway-api/gateway-plan.js';
+import {
+  gatewayCaConfigMaps,
+  gatewaySecrets,
+  policyCaConfigMaps,
+} from '../../networking/gateway-api/gateway-secrets.js';
 import type { GatewaySources } from '../../networking/gateway-api/gateway-sources.js';
 import {
   backendPolicyFeed,
@@ -55,8 +59,8 @@ export class HeardGateways {
     const own = this.#own;
     const policies = own.length > 0 ? [...this.#policies.items] : [];
     return [
-      ...own.flatMap(([key, one]) => gatewayAuthorities(key, one)),
-      ...policies.flatMap(([key, one]) => policyAuthorities(key, one)),
+      ...own.flatMap(([key, one]) => gatewayCaConfigMaps(key, one)),
+      ...policies.flatMap(([key, one]) => policyCaConfigMaps(key, one)),
     ];
   }
 
@@ -65,7 +69,7 @@ export class HeardGateways {
   }
 
   plan(sources: Pick<GatewaySources, 'services' | 'secrets' | 'authorities' | 'addresses'>): GatewayPlan {
-    return gatewayPlan({
+    return planGateways({
       ...sources,
       classes: this.#classes.items,
       gateways: this.#gateways.items,

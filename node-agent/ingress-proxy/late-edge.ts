@@ -1,8 +1,12 @@
 /** Opens this node's edge once somebody wants something from outside, and reads its code only then. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import type { EdgeTold } from '../../networking/proxy/edge-told.js';
-import { edgeSaid, type NodeEdge, type NodeEdgeSaid } from '../../networking/proxy/node-edge-condition.js';
+import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
+import {
+  toIngressProxyCondition,
+  type NodeIngressProxy,
+  type IngressProxyCondition,
+} from '../../networking/proxy/node-condition.js';
 import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
@@ -46,7 +50,7 @@ export class LateEdge {
   #follower: Promise<EdgeFollower> | undefined;
   #opened: EdgeFollower | undefined;
   #podsAddress: string | undefined;
-  #said: NodeEdgeSaid | undefined;
+  #said: IngressProxyCondition | undefined;
 
   /** `isLeft`: HAProxy may run since an earlier start. */
   constructor(
@@ -88,12 +92,12 @@ export class LateEdge {
   readonly countsOn = (address: string): boolean => this.#opened?.countsOn(address) ?? this.#follower !== undefined;
 
   /** In the node's conditions; undefined while nobody wants anything. */
-  get said(): NodeEdgeSaid | undefined {
+  get said(): IngressProxyCondition | undefined {
     return this.#said;
   }
 
   /** Undefined where nothing was wanted yet. */
-  readonly told = async (): Promise<EdgeTold | undefined> => (await this.#follower)?.told();
+  readonly told = async (): Promise<IngressProxyStatus | undefined> => (await this.#follower)?.told();
 
   /** For Prometheus; empty where nothing was wanted yet. */
   readonly metrics = (): string => this.#opened?.metrics() ?? '';
@@ -116,8 +120,8 @@ export class LateEdge {
     return follower;
   }
 
-  #say(edge: NodeEdge | undefined, agent: EdgeAgent): void {
-    const said = edge && edgeSaid(edge);
+  #say(edge: NodeIngressProxy | undefined, agent: EdgeAgent): void {
+    const said = edge && toIngressProxyCondition(edge);
     if (said?.message === this.#said?.message) return;
     this.#said = said;
     agent.statusChanged();

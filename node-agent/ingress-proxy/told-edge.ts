@@ -1,8 +1,12 @@
 /** A node's answer to `troupe edge`. Keys stay here. Pure. */
 import { X509Certificate } from 'node:crypto';
-import type { EdgeNote } from '../../networking/proxy/edge-plan.js';
-import type { EdgeCertificate, EdgeTable } from '../../networking/proxy/edge-table.js';
-import type { EdgeTold, TakenPlace, ToldCertificate } from '../../networking/proxy/edge-told.js';
+import type { RoutingWarning } from '../../networking/proxy/routing-plan.js';
+import type { ProxyCertificate, RoutingTable } from '../../networking/proxy/routing-table.js';
+import type {
+  IngressProxyStatus,
+  UnavailableAddress,
+  CertificateSummary,
+} from '../../networking/proxy/ingress-proxy-status.js';
 import { namesIn } from '../../networking/proxy/read-certificate.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { placesOf } from './haproxy/compile-table.js';
@@ -11,14 +15,14 @@ interface EdgeState {
   readonly node: string;
   readonly addresses: readonly string[];
   readonly ports?: Readonly<Record<number, number>> | undefined;
-  readonly taken: readonly TakenPlace[];
-  readonly notes: readonly EdgeNote[];
+  readonly taken: readonly UnavailableAddress[];
+  readonly notes: readonly RoutingWarning[];
   readonly refused: readonly string[];
   readonly problem: string | undefined;
   readonly changedMs: number | undefined;
 }
 
-export function toldEdge({ listeners, pools, certificates }: EdgeTable, state: EdgeState): EdgeTold {
+export function toldEdge({ listeners, pools, certificates }: RoutingTable, state: EdgeState): IngressProxyStatus {
   const { node, taken, notes, refused, problem, changedMs } = state;
   const isOpen = (place: string) => !taken.some((one) => one.place === place);
   return {
@@ -38,11 +42,11 @@ export function toldEdge({ listeners, pools, certificates }: EdgeTable, state: E
 }
 
 /** A `{PLAIN}` entry of a password file is the password itself. */
-const withoutPasswords = (listeners: EdgeTable['listeners']): EdgeTable['listeners'] =>
+const withoutPasswords = (listeners: RoutingTable['listeners']): RoutingTable['listeners'] =>
   JSON.parse(JSON.stringify(listeners, (key, value: unknown) => (key === 'hash' ? '' : value)));
 
 /** Host → when its certificate ends, in seconds since 1970. */
-export function certificateEnds({ listeners, certificates }: EdgeTable): ReadonlyMap<string, number> {
+export function certificateEnds({ listeners, certificates }: RoutingTable): ReadonlyMap<string, number> {
   const names = listeners.flatMap(({ serves }) => (serves.protocol === 'TLS' ? serves.names : []));
   return new Map(
     names.flatMap(({ name, certificates: [id] = [] }) => {
@@ -53,15 +57,15 @@ export function certificateEnds({ listeners, certificates }: EdgeTable): Readonl
 }
 
 /** Many hosts may have one, and Prometheus asks all the time. */
-const ends = new WeakMap<EdgeCertificate, number>();
+const ends = new WeakMap<ProxyCertificate, number>();
 
-function endOf(certificate: EdgeCertificate): number {
+function endOf(certificate: ProxyCertificate): number {
   const end = ends.get(certificate) ?? new X509Certificate(certificate.chain).validToDate.getTime() / 1_000;
   ends.set(certificate, end);
   return end;
 }
 
-function toldCertificate(chain: string): ToldCertificate {
+function toldCertificate(chain: string): CertificateSummary {
   const certificate = new X509Certificate(chain);
   const { issuer, validToDate } = certificate;
   return {

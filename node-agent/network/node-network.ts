@@ -7,8 +7,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
-import type { NodePlace } from '../../networking/services/fronts.js';
-import type { NetworkQuestion, NetworkTold } from '../../networking/services/network-told.js';
+import type { NodeNetworkContext } from '../../networking/services/frontends.js';
+import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import { PairedAddresses } from '../../networking/services/paired-addresses.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 import { letPodsPass } from './forwarding.js';
@@ -62,7 +62,7 @@ export const portTableOf = (clusterId: string): string => `${tableOf(clusterId)}
 
 export class NodeNetwork {
   #follower: ServiceFollower | undefined;
-  #place: NodePlace | undefined;
+  #place: NodeNetworkContext | undefined;
   #elsewhere: ReadonlySet<string> = new Set();
   /** Ports of Services that this machine can't serve at its own addresses, since its programs have them. */
   taken: readonly string[] = [];
@@ -107,7 +107,7 @@ export class NodeNetwork {
   }
 
   /** From now on Services lead where the control plane says. */
-  follow(feeds: Pick<HeardFeeds, 'hear' | 'onAnswered'>, place: NodePlace): void {
+  follow(feeds: Pick<HeardFeeds, 'hear' | 'onAnswered'>, place: NodeNetworkContext): void {
     const { rules, options } = this;
     const { addresses } = place;
     this.#place = place;
@@ -128,7 +128,7 @@ export class NodeNetwork {
   }
 
   /** For who runs the cluster. */
-  readonly told = async (question: NetworkQuestion): Promise<NetworkTold | undefined> => {
+  readonly told = async (question: NetworkQuery): Promise<NetworkStatus | undefined> => {
     const follower = this.#follower;
     return (
       follower &&

@@ -2,14 +2,18 @@
 import { readFile } from 'node:fs/promises';
 import { ipRangeText, overlaps, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import { formatTime } from '../../schemas/meta/time.js';
-import type { FrontClaims } from '../../networking/services/front-claims.js';
-import type { NodePlace } from '../../networking/services/fronts.js';
-import { frontsToldMax, type NetworkQuestion, type NetworkTold } from '../../networking/services/network-told.js';
+import type { FrontendClaims } from '../../networking/services/frontend-claims.js';
+import type { NodeNetworkContext } from '../../networking/services/frontends.js';
+import {
+  reportedFrontendsMax,
+  type NetworkQuery,
+  type NetworkStatus,
+} from '../../networking/services/network-status.js';
 import { type MachineRoute, routes6Of, routesOf } from './machine-routes.js';
 import type { ServiceDriver } from './services/service-driver.js';
 import { triedEnds } from './tried-ends.js';
 
-export interface TellingParts extends NodePlace {
+export interface TellingParts extends NodeNetworkContext {
   readonly table: string;
   readonly driver: ServiceDriver;
   readonly pods: string;
@@ -17,12 +21,12 @@ export interface TellingParts extends NodePlace {
   /** The ranges of pods on other machines. */
   readonly elsewhere: ReadonlySet<string>;
   readonly taken: readonly string[];
-  readonly claims: FrontClaims;
+  readonly claims: FrontendClaims;
   readonly problem?: string | undefined;
   readonly changedMs?: number | undefined;
 }
 
-export async function toldNetwork(question: NetworkQuestion, parts: TellingParts): Promise<NetworkTold> {
+export async function toldNetwork(question: NetworkQuery, parts: TellingParts): Promise<NetworkStatus> {
   const { node, zone, addresses, pods, services, taken, claims, problem, changedMs, table, driver } = parts;
   const all = [...claims.all()];
   const wanted = all.filter(({ service }) => isAskedFor(service, question));
@@ -43,7 +47,7 @@ export async function toldNetwork(question: NetworkQuestion, parts: TellingParts
     problem,
     changedAt: changedMs === undefined ? undefined : formatTime(changedMs),
     taken,
-    fronts: wanted.slice(0, frontsToldMax),
+    fronts: wanted.slice(0, reportedFrontendsMax),
     frontsInAll: all.length,
     ...(question.service && { tried: await triedEnds(wanted.map(({ front }) => front)) }),
   };
@@ -53,7 +57,7 @@ export async function toldNetwork(question: NetworkQuestion, parts: TellingParts
 export function toldRoutes(
   routes: readonly MachineRoute[],
   { pods, services, elsewhere }: Pick<TellingParts, 'pods' | 'services' | 'elsewhere'>,
-): Pick<NetworkTold, 'routes' | 'joinedPods'> {
+): Pick<NetworkStatus, 'routes' | 'joinedPods'> {
   const [own, others] = [parseIpRange(pods)!, [services, ...elsewhere].flatMap((text) => parseIpRange(text) ?? [])];
   const isWide = ({ range }: MachineRoute) => sizeOf(range) > 1n;
   const led = routes.filter((route) => isWide(route) && others.some((range) => overlaps(range, route.range)));
@@ -63,5 +67,5 @@ export function toldRoutes(
   };
 }
 
-const isAskedFor = (key: string, { namespace, service }: NetworkQuestion): boolean =>
+const isAskedFor = (key: string, { namespace, service }: NetworkQuery): boolean =>
   service === undefined ? namespace === undefined || key.startsWith(`${namespace}/`) : key === service;

@@ -1,11 +1,11 @@
 /** Builds a machine's Node object and status, with the kubelet's reasons and messages. Pure. */
-import { EDGE_CONDITION, type NodeEdgeSaid } from '../../networking/proxy/node-edge-condition.js';
+import { INGRESS_PROXY_CONDITION, type IngressProxyCondition } from '../../networking/proxy/node-condition.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { quantityOfMilli } from '../../schemas/meta/quantity.js';
 import { formatTime } from '../../schemas/meta/time.js';
-import { type NodeNetworkSaid, NETWORK_CONDITION } from '../../networking/services/node-network-condition.js';
+import { type NetworkCondition, NETWORK_CONDITION } from '../../networking/services/node-network-condition.js';
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
 import { release } from '../../schemas/release.js';
@@ -30,9 +30,9 @@ export interface NodeOptions {
   /** The port of the node's kubelet API. If absent, the API is reachable only through nodes/proxy. */
   readonly agentPort?: number | undefined;
   /** Returns the node's network condition. */
-  readonly network?: () => NodeNetworkSaid;
+  readonly network?: () => NetworkCondition;
   /** Returns the ingress proxy's condition, or undefined while no proxy is needed. */
-  readonly edge?: () => NodeEdgeSaid | undefined;
+  readonly edge?: () => IngressProxyCondition | undefined;
   /**
    * Returns the device counts of the node's device plugins, if there are any. The plugins themselves prevent
    * overcommitment.
@@ -163,7 +163,7 @@ function conditionsOf(
   const wanted: Said[] = [
     ...pressureConditions(pressures),
     ...(said ? [[NETWORK_CONDITION, 'False', said.reason, said.message] satisfies Said] : []),
-    ...(served ? [[EDGE_CONDITION, served.status, served.reason, served.message] satisfies Said] : []),
+    ...(served ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies Said] : []),
     ready,
   ];
   const time = formatTime(nowMs);

@@ -4,11 +4,11 @@
  */
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
-import type { EdgeTold } from '../../networking/proxy/edge-told.js';
+import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
 import { InternalError } from '../../schemas/errors.js';
 import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { UsageSample } from '../../schemas/messages/node-usage.js';
-import type { NetworkQuestion, NetworkTold } from '../../networking/services/network-told.js';
+import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
 import type { UsageReader } from '../cgroups/usage.js';
@@ -19,9 +19,9 @@ import { serveStream } from '../pod/pod-streams.js';
 /** Diagnostic reports of a node. Each is undefined if the feature is not in use. */
 export interface HostTales {
   /** How the node handles Service addresses. */
-  readonly network?: ((question: NetworkQuestion) => Promise<NetworkTold | undefined>) | undefined;
+  readonly network?: ((question: NetworkQuery) => Promise<NetworkStatus | undefined>) | undefined;
   /** The status of the ingress proxy. */
-  readonly edge?: (() => Promise<EdgeTold | undefined>) | undefined;
+  readonly edge?: (() => Promise<IngressProxyStatus | undefined>) | undefined;
   /** The ingress proxy's metrics, in Prometheus format. */
   readonly edgeMetrics?: (() => string) | undefined;
   /** The last lines of the ingress proxy's access log. */

@@ -7,7 +7,7 @@ import type { Create, Patch } from '../../schemas/messages/resource.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
 import { type KubeObject, keyOf, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
-import { structureOf } from '../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../schemas/openapi/structural.js';
 import { aboutKey } from './write-pipeline.js';
 
 /** Builds the Create message, with a copy of the object. Throws ConflictError or InvalidError. */
@@ -18,7 +18,7 @@ export function createdByApply(
   const applied = patch as KubeObject;
   refuseIdentity(applied, definition);
   const ownFields = textOfSet(appliedFields(applied, definition));
-  const { object, error } = definition.custom?.prune(applied) ?? structureOf(applied, definition.schema, 'Ignore');
+  const { object, error } = definition.custom?.prune(applied) ?? normalizeObject(applied, definition.schema, 'Ignore');
   // The same error as when applying to an existing object.
   if (error !== undefined)
     throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', JSON.stringify(applied), error)]);

@@ -3,7 +3,7 @@
  * object's actor, and records the committed revisions.
  */
 import { createdFieldsText } from '../../schemas/apply/created-fields.js';
-import { managersOfNew } from '../../schemas/apply/managers.js';
+import { managedFieldsForCreate } from '../../schemas/apply/managers.js';
 import { AlreadyExistsError } from '../../schemas/errors.js';
 import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -123,7 +123,7 @@ export class AskingClient extends ResourceClient {
   #managersOf(definition: KindDefinition, message: Create): string {
     const { object } = message;
     const time = formatTime(this.parts.clock.now());
-    return managersOfNew(object, message, object.metadata['managedFields'], definition, time);
+    return managedFieldsForCreate(object, message, object.metadata['managedFields'], definition, time);
   }
 
   async replace(

@@ -2,7 +2,7 @@
  * Adds `metadata.managedFields` to objects for webhooks and policies, which may read and change it, and extracts it
  * again. Parsed objects lack the field, because it is stored as text.
  */
-import { managedOfSent, textOfManaged } from '../../schemas/apply/managed-fields.js';
+import { readClientManagedFields, serializeManagedFields } from '../../schemas/apply/managed-fields.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 /** `managers` is the JSON of the list, or '' if there is none. */
@@ -15,6 +15,6 @@ export function withManagers(object: KubeObject, managers: string): KubeObject {
 export function managersLeftIn({ metadata }: KubeObject, before: string): string {
   const list: unknown = metadata['managedFields'];
   if (!Array.isArray(list)) return '';
-  const entries = JSON.stringify(list) === before ? undefined : managedOfSent(list);
-  return entries ? textOfManaged(entries) : before;
+  const entries = JSON.stringify(list) === before ? undefined : readClientManagedFields(list);
+  return entries ? serializeManagedFields(entries) : before;
 }

@@ -32,7 +32,7 @@ export interface PoolSpan {
 export type BalancerSetting = readonly PoolSpan[] | 'off';
 
 /** Parses a pool such as `192.168.1.240-192.168.1.250,192.168.2.0/28`. Returns an error message if it is invalid. */
-export function balancerPoolOf(text: string): readonly PoolSpan[] | string {
+export function parseBalancerPool(text: string): readonly PoolSpan[] | string {
   const spans = text.split(',').map((part) => spanOf(part.trim()));
   const wrong = text.split(',')[spans.indexOf(undefined)];
   if (wrong !== undefined)
@@ -43,9 +43,9 @@ export function balancerPoolOf(text: string): readonly PoolSpan[] | string {
 function spanOf(part: string): PoolSpan | undefined {
   const range = parseIpRange(part);
   if (range) return range.family === 'IPv4' ? { first: range.base, last: range.base + sizeOf(range) - 1n } : undefined;
-  const ends = part.split('-').map((one) => parseIp(one.trim()));
-  const [first, last = first] = ends;
-  const isRange = ends.length <= 2 && ends.every((end) => end?.family === 'IPv4');
+  const bounds = part.split('-').map((one) => parseIp(one.trim()));
+  const [first, last = first] = bounds;
+  const isRange = bounds.length <= 2 && bounds.every((end) => end?.family === 'IPv4');
   if (!isRange || !first || !last || last.value < first.value) return undefined;
   return { first: first.value, last: last.value };
 }
@@ -70,14 +70,14 @@ export const announcerIn = ({ status }: Service): string | undefined =>
   status?.conditions?.find(({ type }) => type === ANNOUNCED)?.message;
 
 /** The Service's other conditions. */
-export const conditionsBesides = ({ status }: Service) =>
+export const otherConditions = ({ status }: Service) =>
   (status?.conditions ?? []).filter(({ type }) => type !== ANNOUNCED);
 
 /**
  * Chooses the requested address, else the current one, else the first free one. Returns undefined if none is available.
  * `used` holds the addresses of other Services.
  */
-export function addressFor(
+export function choosePoolAddress(
   pool: readonly PoolSpan[],
   { wanted, address }: PooledService,
   used: ReadonlySet<string>,
@@ -100,7 +100,7 @@ export type PoolNode = { readonly name: string; readonly state: 'ready' | 'silen
  * Chooses the node that announces the Service's address. The current one continues as long as it is eligible. If
  * `served` is given, only those nodes, which have ready endpoints, are eligible.
  */
-export function announcerOf(
+export function chooseAnnouncer(
   { key, announcer = '' }: PooledService,
   nodes: readonly PoolNode[],
   served: ReadonlySet<string> | undefined,

@@ -21,7 +21,7 @@ export const joinHostPort = (host: string, port: number): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /** The host of `host[:port]`, without brackets. Undefined if the text is anything else. */
-export function hostOfAuthority(authority: string): string | undefined {
+export function parseHost(authority: string): string | undefined {
   const match = /^(?:\[([\da-f:.]+)\]|([\w.-]*))(?::\d{1,5})?$/i.exec(authority);
   return match?.[1] ?? match?.[2];
 }

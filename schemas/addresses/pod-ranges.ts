@@ -28,8 +28,8 @@ export interface Span {
 }
 
 /** Does not overlap the ranges that single-node clusters choose (node-agent/network/pod-range.ts). */
-const USUAL_CLUSTER = '10.208.0.0/12';
-const USUAL_NODE_BITS = 24;
+const DEFAULT_CLUSTER_CIDR = '10.208.0.0/12';
+const DEFAULT_NODE_BITS = 24;
 /** Leaves room for the agent's own address and for pods. */
 const NODE_BITS_MAX = 28;
 /** As in Kubernetes: searching more ranges would be slow. */
@@ -45,9 +45,9 @@ export const networksIn = (annotation: string | undefined): readonly Span[] =>
   (annotation ?? '').split(',', NETWORKS_MAX).flatMap((text) => spanOf(text) ?? []);
 
 /** Parses the flags, applying defaults. Returns an error message if they are invalid. */
-export function podRangesOf(clusterCidr?: string, nodeBits?: number): PodRanges | string {
-  const cluster = parseIpRange(clusterCidr ?? USUAL_CLUSTER);
-  const bits = nodeBits ?? USUAL_NODE_BITS;
+export function parsePodRanges(clusterCidr?: string, nodeBits?: number): PodRanges | string {
+  const cluster = parseIpRange(clusterCidr ?? DEFAULT_CLUSTER_CIDR);
+  const bits = nodeBits ?? DEFAULT_NODE_BITS;
   if (cluster?.family !== 'IPv4')
     return `--cluster-cidr ${JSON.stringify(clusterCidr)} is not an IPv4 CIDR; use a form such as 10.208.0.0/12`;
   const [min, max] = [cluster.bits, Math.min(NODE_BITS_MAX, cluster.bits + RANGES_BITS_MAX)];
@@ -56,9 +56,9 @@ export function podRangesOf(clusterCidr?: string, nodeBits?: number): PodRanges 
   return { cluster, nodeBits: bits, isForAll: clusterCidr !== undefined };
 }
 
-export const usualPodRanges: PodRanges = {
-  cluster: parseIpRange(USUAL_CLUSTER)!,
-  nodeBits: USUAL_NODE_BITS,
+export const defaultPodRanges: PodRanges = {
+  cluster: parseIpRange(DEFAULT_CLUSTER_CIDR)!,
+  nodeBits: DEFAULT_NODE_BITS,
   isForAll: false,
 };
 
@@ -66,7 +66,7 @@ export const usualPodRanges: PodRanges = {
  * Whether pod CIDRs must avoid a machine's network. A network that contains a user-specified cluster CIDR is assumed to
  * be intentional.
  */
-export function isInTheWay({ first, last }: Span, { cluster, isForAll }: PodRanges): boolean {
+export function mustAvoidNetwork({ first, last }: Span, { cluster, isForAll }: PodRanges): boolean {
   const [from, to] = [Number(cluster.base), Number(cluster.base + sizeOf(cluster)) - 1];
   return !isForAll || first > from || last < to;
 }

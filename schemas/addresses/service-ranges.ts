@@ -5,11 +5,11 @@ import { type IpRange, ipRangeText, ipText, overlaps, parseIpRange } from '../go
 export const DEFAULT_SERVICE_CIDR = 'kubernetes';
 
 /** The common Kubernetes default, and the range of every cluster created by an earlier version. */
-export const USUAL_SERVICE_RANGE = '10.96.0.0/12';
+export const DEFAULT_SERVICE_RANGE = '10.96.0.0/12';
 /** Tried in order. The last is reserved for benchmarking, so it is free even if all of 10.0.0.0/8 is in use. */
-const CHOICES = [USUAL_SERVICE_RANGE, '10.112.0.0/12', '10.176.0.0/12', '10.240.0.0/12', '198.18.0.0/16'];
+const CHOICES = [DEFAULT_SERVICE_RANGE, '10.112.0.0/12', '10.176.0.0/12', '10.240.0.0/12', '198.18.0.0/16'];
 /** The default pod ranges of single-node and multi-node clusters. */
-const OF_PODS = ['10.200.0.0/13', '10.208.0.0/12'];
+const POD_RANGES = ['10.200.0.0/13', '10.208.0.0/12'];
 /** Ranges that cannot be routed. */
 const UNROUTED = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
 
@@ -25,14 +25,14 @@ export interface ServiceRanges {
  * Parses an IPv4 CIDR, optionally followed by a comma and an IPv6 CIDR, as kube-apiserver does. Returns a one-line
  * error message if the text is invalid.
  */
-export function serviceRangesOf(text: string): ServiceRanges | string {
+export function parseServiceRanges(text: string): ServiceRanges | string {
   const parts = text.split(',').map((part) => part.trim());
   const ranges = parts.flatMap((part) => parseIpRange(part) ?? []);
   const [four, six] = ranges;
   const wrong = parts.find((part) => parseIpRange(part) === undefined);
   if (wrong !== undefined)
-    return `--service-cidr: ${JSON.stringify(wrong)} is not a CIDR such as ${USUAL_SERVICE_RANGE}`;
-  const example = `use a form such as ${USUAL_SERVICE_RANGE},fd00:10:96::/112`;
+    return `--service-cidr: ${JSON.stringify(wrong)} is not a CIDR such as ${DEFAULT_SERVICE_RANGE}`;
+  const example = `use a form such as ${DEFAULT_SERVICE_RANGE},fd00:10:96::/112`;
   if (four?.family !== 'IPv4') return `--service-cidr: the first range must be IPv4; ${example}`;
   if (six?.family === 'IPv4' || ranges.length > 2)
     return `--service-cidr: only one IPv6 range may follow the IPv4 range; ${example}`;
@@ -41,7 +41,7 @@ export function serviceRangesOf(text: string): ServiceRanges | string {
     if (bits < min || bits > max)
       return `--service-cidr: the ${family} prefix length must be between /${min} and /${max}; ${example}`;
   }
-  const [ofPods, unrouted] = [OF_PODS, UNROUTED].map((list) => list.find((other) => meets(other, four)));
+  const [ofPods, unrouted] = [POD_RANGES, UNROUTED].map((list) => list.find((other) => overlapsCidr(other, four)));
   if (ofPods) return `--service-cidr: the range overlaps the pod range ${ofPods}; choose another`;
   if (unrouted) return `--service-cidr: the range overlaps ${unrouted}, which cannot be routed; choose another`;
   return { range: ipRangeText(four), ...(six && { range6: ipRangeText(six) }) };
@@ -49,9 +49,9 @@ export function serviceRangesOf(text: string): ServiceRanges | string {
 
 /** Returns the first candidate that overlaps none of `taken`, or undefined if there is none. */
 export const freeServiceRange = (taken: readonly IpRange[]): string | undefined =>
-  CHOICES.find((choice) => !taken.some((other) => meets(choice, other)));
+  CHOICES.find((choice) => !taken.some((other) => overlapsCidr(choice, other)));
 
-const meets = (text: string, other: IpRange): boolean => overlaps(parseIpRange(text)!, other);
+const overlapsCidr = (text: string, other: IpRange): boolean => overlaps(parseIpRange(text)!, other);
 
 /** The address of the Service default/kubernetes, which is the first in the range. */
 export function apiServiceOf(range: string): { readonly host: string; readonly port: number } {

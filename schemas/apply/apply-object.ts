@@ -1,19 +1,19 @@
 /** Server-side apply: merges an applied configuration into an object and updates its managed fields. */
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
-import { afterUpdate, UNOWNED, type Writer } from './after-update.js';
+import { updateOwnership, UNOWNED, type Writer } from './update-ownership.js';
 import { isBundledEntry } from './bundled-definitions.js';
 import { type Changes, changesBetween } from './changes.js';
-import { ApplyConflictError, type Conflict, conflictsBeside, conflictsInScale } from './conflicts.js';
-import { difference, differenceWithParts, EMPTY, type FieldSet, intersection, isEmpty, union } from './field-set.js';
+import { ApplyConflictError, type Conflict, conflictsExcept, conflictsInScale } from './conflicts.js';
+import { difference, recursiveDifference, EMPTY, type FieldSet, intersection, isEmpty, union } from './field-set.js';
 import { fieldsOfLastApplied, withLastApplied } from './last-applied.js';
 import { idOf, type ManagedEntry } from './managed-fields.js';
 import { merged } from './merge.js';
-import { withObjects } from './object-fields.js';
+import { withParentFields } from './object-fields.js';
 import { ownFieldsOf } from './own-fields.js';
 import { withoutFields } from './remove-fields.js';
 
-export interface Application {
+export interface ApplyRequest {
   readonly applied: KubeObject;
   readonly writer: Writer;
   /** Take over conflicting fields from other managers. */
@@ -23,7 +23,7 @@ export interface Application {
   readonly reset: FieldSet | undefined;
 }
 
-export interface Outcome {
+export interface ApplyResult {
   /** `live` itself if nothing changed. */
   readonly object: KubeObject;
   readonly entries: readonly ManagedEntry[];
@@ -36,57 +36,57 @@ const KUBECTL = 'kubectl';
 export function applyObject(
   live: KubeObject,
   managed: readonly ManagedEntry[],
-  application: Application,
+  application: ApplyRequest,
   schema: ValueSchema,
-): Outcome {
+): ApplyResult {
   const { applied, writer } = application;
   const entries = managed.length > 0 ? managed : beforeFirstApply(live, application, schema);
   const isKubectl = writer.manager === KUBECTL;
   const result = applyTo(live, entries, application, schema, (all) => {
     const conflicts = all.filter((conflict) => !isBundledEntry(live, conflict.with));
     const allowed = isKubectl ? fieldsOfLastApplied(live, applied.apiVersion, schema) : undefined;
-    return allowed ? conflictsBeside(conflicts, allowed) : conflicts;
+    return allowed ? conflictsExcept(conflicts, allowed) : conflicts;
   });
   return isKubectl ? { ...result, object: withLastApplied(result.object, applied) } : result;
 }
 
 /** Assigns all fields of an object without managedFields to the manager `before-first-apply`. */
-function beforeFirstApply(live: KubeObject, { writer, time, reset }: Application, schema: ValueSchema) {
+function beforeFirstApply(live: KubeObject, { writer, time, reset }: ApplyRequest, schema: ValueSchema) {
   const changes = withoutReset(changesBetween({}, live, schema), reset);
-  return afterUpdate([], changes, { ...writer, manager: 'before-first-apply' }, time);
+  return updateOwnership([], changes, { ...writer, manager: 'before-first-apply' }, time);
 }
 
 function applyTo(
   live: KubeObject,
   entries: readonly ManagedEntry[],
-  { applied, writer, force, time, reset }: Application,
+  { applied, writer, force, time, reset }: ApplyRequest,
   schema: ValueSchema,
-  standing: (conflicts: readonly Conflict[]) => readonly Conflict[],
-): Outcome {
+  filterConflicts: (conflicts: readonly Conflict[]) => readonly Conflict[],
+): ApplyResult {
   const { manager, apiVersion, subresource } = writer;
   const mentioned = ownFieldsOf(applied, schema);
-  const fields = reset ? differenceWithParts(mentioned, reset) : mentioned;
+  const fields = reset ? recursiveDifference(mentioned, reset) : mentioned;
   const entry: ManagedEntry = { manager, operation: 'Apply', apiVersion, time, subresource, fields };
   const id = idOf(entry);
   const last = entries.find((other) => idOf(other) === id);
   const others = entries.filter((other) => other !== last);
-  const object = withoutLeft(merged(live, applied, schema), last, [...others, entry], schema);
+  const object = pruneAbandoned(merged(live, applied, schema), last, [...others, entry], schema);
   const changes = withoutReset(changesBetween(live, object, schema), reset);
   const conflicts = force ? [] : conflictsWith(others, changes);
-  const left = conflicts.length > 0 ? standing(conflicts) : conflicts;
+  const left = conflicts.length > 0 ? filterConflicts(conflicts) : conflicts;
   if (left.length > 0) throw new ApplyConflictError(subresource === 'scale' ? conflictsInScale(left) : left);
   const own = { ...entry, time: object === live ? last?.time : time, fields: difference(fields, UNOWNED) };
-  return { object, entries: [...losing(others, changes), own].filter((each) => !isEmpty(each.fields)) };
+  return { object, entries: [...releaseChanged(others, changes), own].filter((each) => !isEmpty(each.fields)) };
 }
 
 export function withoutReset(changes: Changes, reset: FieldSet | undefined): Changes {
   if (!reset) return changes;
   const { changed, removed } = changes;
-  return { changed: differenceWithParts(changed, reset), removed: differenceWithParts(removed, reset) };
+  return { changed: recursiveDifference(changed, reset), removed: recursiveDifference(removed, reset) };
 }
 
 /** Removes the fields that the manager applied last time, omits now, and no other manager owns. */
-function withoutLeft(
+function pruneAbandoned(
   object: KubeObject,
   last: ManagedEntry | undefined,
   owners: readonly ManagedEntry[],
@@ -95,7 +95,11 @@ function withoutLeft(
   if (!last) return object;
   const owned = owners.reduce((all, { fields }) => union(all, fields), EMPTY);
   if (isEmpty(difference(last.fields, owned))) return object;
-  return withoutFields(object, difference(withObjects(last.fields, schema), withObjects(owned, schema)), schema);
+  return withoutFields(
+    object,
+    difference(withParentFields(last.fields, schema), withParentFields(owned, schema)),
+    schema,
+  );
 }
 
 function conflictsWith(others: readonly ManagedEntry[], { changed }: Changes): readonly Conflict[] {
@@ -104,7 +108,7 @@ function conflictsWith(others: readonly ManagedEntry[], { changed }: Changes): r
     .filter(({ fields }) => !isEmpty(fields));
 }
 
-function losing(entries: readonly ManagedEntry[], { changed, removed }: Changes): readonly ManagedEntry[] {
+function releaseChanged(entries: readonly ManagedEntry[], { changed, removed }: Changes): readonly ManagedEntry[] {
   return entries.map((entry) => {
     const fields = difference(difference(entry.fields, changed), removed);
     return fields === entry.fields ? entry : { ...entry, fields };

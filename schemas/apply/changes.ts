@@ -4,7 +4,7 @@ import type { ValueSchema } from '../meta/value-schema.js';
 import { EMPTY, type FieldSet, fieldSet, LEAF } from './field-set.js';
 import { fieldElement } from './path-element.js';
 import { sharedSet } from './shared-sets.js';
-import { ATOMIC, type Fields, fieldIn, isFields, isHollow, itemsOf, structureOf } from './values.js';
+import { ATOMIC, type Fields, fieldIn, isFields, hasNoChildren, itemsOf, structureOf } from './values.js';
 
 export interface Changes {
   /** Added and modified fields. */
@@ -13,13 +13,13 @@ export interface Changes {
 }
 
 /** `undefined` stands for an empty set. */
-interface Found {
+interface Diff {
   changed: FieldSet | undefined;
   removed: FieldSet | undefined;
 }
 
-const CHANGED: Found = { changed: LEAF, removed: undefined };
-const REMOVED: Found = { changed: undefined, removed: LEAF };
+const CHANGED: Diff = { changed: LEAF, removed: undefined };
+const REMOVED: Diff = { changed: undefined, removed: LEAF };
 
 /** Subtrees that both states share by reference are skipped. Compare a new object with `{}`. */
 export function changesBetween(before: object, after: object, schema: ValueSchema): Changes {
@@ -28,23 +28,23 @@ export function changesBetween(before: object, after: object, schema: ValueSchem
 }
 
 /** `undefined` means that the value is absent. At most one of the two is absent. */
-function compare(before: unknown, after: unknown, schema: ValueSchema): Found | undefined {
+function compare(before: unknown, after: unknown, schema: ValueSchema): Diff | undefined {
   if (before === after) return undefined;
   const known = before === undefined ? fieldsOfNew(after, schema) : undefined;
   if (known) return known;
   const structure = structureOf(after ?? before, schema);
   if (schema.ownership === 'deduced' && isFields(before) !== isFields(after) && before != null && after != null)
     return otherStructure(before, after, schema);
-  if (structure === 'whole' || (isHollow(before) && isHollow(after))) return compareWhole(before, after);
+  if (structure === 'whole' || (hasNoChildren(before) && hasNoChildren(after))) return compareWhole(before, after);
   const parts = structure === 'items' ? compareItems(before, after, schema) : compareFields(before, after, schema);
-  return parts.end(before === undefined, after === undefined);
+  return parts.finish(before === undefined, after === undefined);
 }
 
 /**
  * Fast path for a new object that holds only scalars, such as a condition. The writer owns all of its fields, so
  * objects with the same field names share one set.
  */
-function fieldsOfNew(value: unknown, schema: ValueSchema): Found | undefined {
+function fieldsOfNew(value: unknown, schema: ValueSchema): Diff | undefined {
   const names = isFields(value) && structureOf(value, schema) === 'fields' ? scalarNames(value) : undefined;
   if (!names) return undefined;
   return { changed: sharedSet(schema, names), removed: undefined };
@@ -62,35 +62,35 @@ function scalarNames(object: Fields): readonly string[] | undefined {
   return names.length > 0 ? names : undefined;
 }
 
-function compareWhole(before: unknown, after: unknown): Found | undefined {
+function compareWhole(before: unknown, after: unknown): Diff | undefined {
   if (after === undefined) return REMOVED;
   return before !== undefined && deepEqual(before, after) ? undefined : CHANGED;
 }
 
 /** An object replaced a non-object, or the reverse. Both the value and the object's fields count as changes. */
-function otherStructure(before: unknown, after: unknown, schema: ValueSchema): Found {
+function otherStructure(before: unknown, after: unknown, schema: ValueSchema): Diff {
   const parts = isFields(after) ? compareFields(undefined, after, schema) : compareFields(before, undefined, schema);
-  return parts.end(true, false)!;
+  return parts.finish(true, false)!;
 }
 
 /** Collects the changes found among a value's children. */
-class Parts {
+class ChildChanges {
   #changed: Map<string, FieldSet> | undefined;
   #removed: Map<string, FieldSet> | undefined;
 
-  add(element: string, found: Found | undefined): void {
+  add(element: string, found: Diff | undefined): void {
     if (found?.changed) (this.#changed ??= new Map()).set(element, found.changed);
     if (found?.removed) (this.#removed ??= new Map()).set(element, found.removed);
   }
 
-  end(isNew: boolean, isGone: boolean): Found | undefined {
+  finish(isNew: boolean, isGone: boolean): Diff | undefined {
     if (!this.#changed && !this.#removed && !isNew && !isGone) return undefined;
     return { changed: fieldSet(isNew, this.#changed), removed: fieldSet(isGone, this.#removed) };
   }
 }
 
-function compareFields(before: unknown, after: unknown, schema: ValueSchema): Parts {
-  const parts = new Parts();
+function compareFields(before: unknown, after: unknown, schema: ValueSchema): ChildChanges {
+  const parts = new ChildChanges();
   if (isFields(after)) {
     for (const name in after) {
       const value = after[name];
@@ -106,26 +106,26 @@ function compareFields(before: unknown, after: unknown, schema: ValueSchema): Pa
   return parts;
 }
 
-function compareField(name: string, before: unknown, after: unknown, schema: ValueSchema): Found | undefined {
+function compareField(name: string, before: unknown, after: unknown, schema: ValueSchema): Diff | undefined {
   const was = fieldIn(before, name);
   const is = fieldIn(after, name);
   if (was === is) return undefined;
   const field = schema.fieldOf(name) ?? ATOMIC;
   if (!field.isAlwaysPresent) return compare(was, is, field);
-  return compare(was ?? unset(before, is), is ?? unset(after, was), field);
+  return compare(was ?? zeroValue(before, is), is ?? zeroValue(after, was), field);
 }
 
 /** The Go zero value of a field that is always serialized. */
-function unset(object: unknown, other: unknown): unknown {
+function zeroValue(object: unknown, other: unknown): unknown {
   if (!isFields(object)) return undefined;
   if (isFields(other)) return {};
-  return typeof other === 'object' ? null : UNSET[typeof other];
+  return typeof other === 'object' ? null : ZERO_VALUES[typeof other];
 }
 
-const UNSET: Fields = { string: '', number: 0, boolean: false };
+const ZERO_VALUES: Fields = { string: '', number: 0, boolean: false };
 
-function compareItems(before: unknown, after: unknown, schema: ValueSchema): Parts {
-  const parts = new Parts();
+function compareItems(before: unknown, after: unknown, schema: ValueSchema): ChildChanges {
+  const parts = new ChildChanges();
   if (deepEqual(before, after)) return parts;
   const { items = ATOMIC } = schema;
   const were = itemsOf(before, schema);
@@ -145,7 +145,7 @@ function compareItem(
   before: unknown,
   after: unknown,
   schema: ValueSchema,
-): Found | undefined {
+): Diff | undefined {
   const was = were.get(element);
   const wasRepeated = was === undefined && were.has(element);
   if (item !== undefined && !wasRepeated) return compare(was, item, items);

@@ -5,7 +5,7 @@ import { apiVersionOf } from '../meta/group-version.js';
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { valuesOf } from './kind-fields.js';
-import { itemElement, shownElement } from './path-element.js';
+import { itemElement, formatElement } from './path-element.js';
 import { ATOMIC, fieldIn, isFields, structureOf } from './values.js';
 
 /** Throws BadRequestError, or StatusError (500) if the object does not match its schema. */
@@ -18,7 +18,7 @@ export function checkApplied(
     throw new BadRequestError(`invalid object type: ${typeText(apiVersion, kind)}`);
   if (Array.isArray(fieldIn(applied.metadata, 'managedFields')))
     throw new BadRequestError('metadata.managedFields must be nil');
-  const why = whyUntyped(applied, valuesOf(definition));
+  const why = findSchemaViolation(applied, valuesOf(definition));
   if (why === undefined) return;
   const { metadata } = applied;
   const about = `${textIn(metadata, 'namespace')}/${textIn(metadata, 'name')}; ${typeText(apiVersion, kind)}`;
@@ -26,7 +26,7 @@ export function checkApplied(
 }
 
 /** Describes how the value violates its schema. Returns undefined if it is valid. */
-export function whyUntyped(value: object, schema: ValueSchema): string | undefined {
+export function findSchemaViolation(value: object, schema: ValueSchema): string | undefined {
   const problems = problemsIn(value, schema, '');
   return problems.length > 1 ? ['errors:', ...problems.map((text) => `  ${text}`)].join('\n') : problems[0];
 }
@@ -97,8 +97,8 @@ function problemsInItems(list: unknown, schema: ValueSchema, path: string): stri
   const problems: string[] = [];
   for (const [i, item] of list.entries()) {
     const element = itemElement(item, schema);
-    if (element === undefined) return [...problems, `${path}: element ${i}: ${whyNoItem(item, schema)}`];
-    const shown = shownElement(element);
+    if (element === undefined) return [...problems, `${path}: element ${i}: ${describeInvalidItem(item, schema)}`];
+    const shown = formatElement(element);
     if (seen.has(element)) problems.push(`${path}: duplicate entries for key ${shown}`);
     seen.add(element);
     problems.push(...problemsIn(item, schema.items ?? ATOMIC, path + shown));
@@ -107,7 +107,7 @@ function problemsInItems(list: unknown, schema: ValueSchema, path: string): stri
   return problems;
 }
 
-function whyNoItem(item: unknown, { ownership, keys = [] }: ValueSchema): string {
+function describeInvalidItem(item: unknown, { ownership, keys = [] }: ValueSchema): string {
   if (ownership === 'set') {
     if (item === null) return "associative list without keys has an element that's an explicit null";
     if (Array.isArray(item)) return 'not supported: associative list with lists as elements';

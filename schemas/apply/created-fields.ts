@@ -8,21 +8,21 @@ import { FieldLayout } from './field-layout.js';
 import { textOfSet } from './field-set-text.js';
 import { createdFields, valuesOf } from './kind-fields.js';
 
-interface Known {
+interface CachedLayout {
   readonly layout: FieldLayout;
   readonly text: string;
 }
 
 /** Recent layouts by kind, most recently used first. */
-const known = new Map<string, Known[]>();
+const known = new Map<string, CachedLayout[]>();
 const PER_KIND_MAX = 4;
 const KINDS_MAX = 256;
 
 export function createdFieldsText(object: KubeObject, kind: KindDefinition): string {
   const id = `${kind.version} ${kind.type}`;
   const others = known.get(id) ?? [];
-  const at = others.findIndex(({ layout }) => layout.isOf(object));
-  const found = at < 0 ? knownOf(object, kind) : others[at]!;
+  const at = others.findIndex(({ layout }) => layout.matches(object));
+  const found = at < 0 ? computeLayout(object, kind) : others[at]!;
   if (at !== 0) {
     others.splice(at < 0 ? PER_KIND_MAX - 1 : at, 1);
     others.unshift(found);
@@ -32,7 +32,7 @@ export function createdFieldsText(object: KubeObject, kind: KindDefinition): str
   return found.text;
 }
 
-const knownOf = (object: KubeObject, kind: KindDefinition): Known => ({
+const computeLayout = (object: KubeObject, kind: KindDefinition): CachedLayout => ({
   layout: new FieldLayout(object, valuesOf(kind)),
   text: textOfSet(createdFields(object, kind)),
 });

@@ -3,7 +3,7 @@
  * flat array in traversal order, because the nodes of a tree each caused a CPU cache miss on a busy server.
  */
 import type { ValueSchema } from '../meta/value-schema.js';
-import { ATOMIC, type Fields, isFields, isHollow, structureOf } from './values.js';
+import { ATOMIC, type Fields, isFields, hasNoChildren, structureOf } from './values.js';
 
 /** An atomic value, for which at most its presence matters. */
 interface Whole {
@@ -38,7 +38,7 @@ export class FieldLayout {
   /**
    * Whether the object has the same fields. There are no false positives, but a different field order does not match.
    */
-  isOf(object: Fields): boolean {
+  matches(object: Fields): boolean {
     this.#at = 0;
     return this.#hasFields(object);
   }
@@ -118,4 +118,4 @@ function isWhole(value: unknown, step: Whole): boolean {
   return !step.schema.isAlwaysPresent || isSet(value) === step.isSet;
 }
 
-const isSet = (value: unknown): boolean => (typeof value === 'object' ? !isHollow(value) : Boolean(value));
+const isSet = (value: unknown): boolean => (typeof value === 'object' ? !hasNoChildren(value) : Boolean(value));

@@ -11,7 +11,7 @@ const ITSELF = '.';
 const sets = new Map<string, FieldSet>();
 const SETS_MAX = 512;
 /** Longer JSON is not cached: it is rare and seldom repeats. */
-const KEPT_LENGTH_MAX = 8_192;
+const CACHED_LENGTH_MAX = 8_192;
 
 /** The JSON of an empty set. */
 export const NO_FIELDS = '{}';
@@ -67,7 +67,7 @@ export function setOfText(text: string): FieldSet {
   if (known) return known;
   const set = setOfFields(JSON.parse(text));
   if (set !== EMPTY) set.text = text;
-  if (text.length > KEPT_LENGTH_MAX) return set;
+  if (text.length > CACHED_LENGTH_MAX) return set;
   sets.set(text, set);
   dropOldest(sets, SETS_MAX);
   return set;

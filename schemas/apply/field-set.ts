@@ -65,16 +65,16 @@ export function difference(a: FieldSet, b: FieldSet): FieldSet {
 }
 
 /** Like `difference`, but a field in `b` also removes all of its children. */
-export function differenceWithParts(a: FieldSet, b: FieldSet): FieldSet {
+export function recursiveDifference(a: FieldSet, b: FieldSet): FieldSet {
   return without(a, b, true);
 }
 
-function without(a: FieldSet, b: FieldSet, withParts: boolean): FieldSet {
+function without(a: FieldSet, b: FieldSet, isRecursive: boolean): FieldSet {
   let fields: Map<string, FieldSet> | undefined;
   for (const [element, inB] of b.fields) {
     const inA = a.fields.get(element);
     if (!inA) continue;
-    const rest = withParts && inB.isOwn ? EMPTY : without(inA, inB, withParts);
+    const rest = isRecursive && inB.isOwn ? EMPTY : without(inA, inB, isRecursive);
     if (rest === inA) continue;
     fields ??= new Map(a.fields);
     if (isEmpty(rest)) fields.delete(element);

@@ -3,9 +3,9 @@ import type { KindDefinition } from '../kinds/kind.js';
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { valueSchemaOf } from '../openapi/value-schema.js';
-import { UNOWNED } from './after-update.js';
+import { UNOWNED } from './update-ownership.js';
 import { changesBetween } from './changes.js';
-import { difference, differenceWithParts, type FieldSet, setOfPath } from './field-set.js';
+import { difference, recursiveDifference, type FieldSet, setOfPath } from './field-set.js';
 import { ownFieldsOf } from './own-fields.js';
 
 type Kind = Pick<KindDefinition, 'schema' | 'custom' | 'subresources'>;
@@ -37,5 +37,5 @@ export function appliedFields(applied: object, kind: Kind): FieldSet {
 
 function ownable(fields: FieldSet, kind: Kind): FieldSet {
   const reset = resetFieldsOf(kind, '');
-  return difference(reset ? differenceWithParts(fields, reset) : fields, UNOWNED);
+  return difference(reset ? recursiveDifference(fields, reset) : fields, UNOWNED);
 }

@@ -45,10 +45,10 @@ function parsed(text: string): Record<string, unknown> | undefined {
 
 /** Updates the annotation as a client-side apply of `applied` would. An object without the annotation is unchanged. */
 export const withLastApplied = (object: KubeObject, applied: KubeObject): KubeObject =>
-  object.metadata.annotations?.[LAST_APPLIED] ? remembering(object, applied) : object;
+  object.metadata.annotations?.[LAST_APPLIED] ? setLastApplied(object, applied) : object;
 
 /** Stores `applied` in the annotation, or removes the annotation if it would exceed the size limit. */
-export function remembering<T extends Annotated>(object: T, applied: Annotated): T {
+export function setLastApplied<T extends Annotated>(object: T, applied: Annotated): T {
   const { [LAST_APPLIED]: before, ...rest } = object.metadata.annotations ?? {};
   const text = `${goJson(withoutAnnotation(applied))}\n`;
   if (before === text) return object;

@@ -24,14 +24,14 @@ export function idOf({ manager, operation, apiVersion, subresource }: Omit<Manag
 }
 
 /** Compares two entries as `idOf` would, without building strings. */
-export const areOfOne = (a: ManagedEntry, b: ManagedEntry): boolean =>
+export const isSameManager = (a: ManagedEntry, b: ManagedEntry): boolean =>
   a.manager === b.manager &&
   a.operation === b.operation &&
   a.subresource === b.subresource &&
   (a.operation === 'Apply' || a.apiVersion === b.apiVersion);
 
 /** Returns '' for an empty list, in which case the object has no managedFields. */
-export function textOfManaged(entries: readonly ManagedEntry[]): string {
+export function serializeManagedFields(entries: readonly ManagedEntry[]): string {
   if (entries.length === 0) return '';
   const sorted = entries.length > 1 ? [...entries].sort(inOrder) : entries;
   return `[${sorted.map((entry) => textOfEntry(entry, textOfSet(entry.fields))).join(',')}]`;
@@ -39,14 +39,14 @@ export function textOfManaged(entries: readonly ManagedEntry[]): string {
 
 type Owner = Omit<ManagedEntry, 'fields'>;
 
-/** The last result of `textOfSole`. */
+/** The last result of `serializeSingleManager`. */
 let known: { readonly owner: Owner; readonly fields: string; readonly text: string } | undefined;
 
 /**
  * Serializes the list of an object with a single manager. `fields` is JSON from `textOfSet`. Objects created in a row
  * usually have the same list, so the last result is cached.
  */
-export function textOfSole(owner: Owner, fields: string): string {
+export function serializeSingleManager(owner: Owner, fields: string): string {
   if (!known || known.fields !== fields || !isSameOwner(known.owner, owner))
     known = { owner, fields, text: `[${textOfEntry(owner, fields)}]` };
   return known.text;
@@ -86,11 +86,11 @@ const NEXT_ENTRY = ',{"manager":';
 const SUBRESOURCE = ',"subresource":';
 
 /**
- * Parses JSON produced by `textOfManaged`. The entry separator cannot occur inside an entry, where every key starts
+ * Parses JSON produced by `serializeManagedFields`. The entry separator cannot occur inside an entry, where every key starts
  * with a path element prefix and quotes are escaped. Field sets can therefore be sliced out and looked up in a cache
  * without being parsed.
  */
-export function managedOfText(text: string): readonly ManagedEntry[] {
+export function parseManagedFields(text: string): readonly ManagedEntry[] {
   let entries = lists.get(text);
   if (entries) return entries;
   entries = read(text);
@@ -123,7 +123,7 @@ function read(text: string): ManagedEntry[] {
 type Sent = Partial<Record<keyof ManagedEntry | 'fieldsType' | 'fieldsV1', unknown>>;
 
 /** Converts a list sent by a client. Returns undefined if it is malformed. */
-export function managedOfSent(list: readonly unknown[]): ManagedEntry[] | undefined {
+export function readClientManagedFields(list: readonly unknown[]): ManagedEntry[] | undefined {
   try {
     const entries = list.map((entry) => entryOfSent(entry as Sent));
     // If several entries have the same id, the last one wins.
@@ -135,7 +135,7 @@ export function managedOfSent(list: readonly unknown[]): ManagedEntry[] | undefi
 }
 
 /** Describes why a list is malformed. Returns undefined if it is valid. */
-export function flawOfSent(list: readonly Sent[]): string | undefined {
+export function findManagedFieldsError(list: readonly Sent[]): string | undefined {
   try {
     for (const entry of list) entryOfSent(entry);
     return undefined;

@@ -1,17 +1,23 @@
 /** Computes an object's `metadata.managedFields` after a write, as the JSON in its canonical bytes ('' for none). */
-import { afterUpdate, type Writer } from './after-update.js';
+import { updateOwnership, type Writer } from './update-ownership.js';
 import { withoutReset } from './apply-object.js';
 import { changesBetween } from './changes.js';
 import { EMPTY } from './field-set.js';
 import { NO_FIELDS, setOfText } from './field-set-text.js';
 import { createdFieldsText } from './created-fields.js';
 import { resetFieldsOf, valuesOf } from './kind-fields.js';
-import { type ManagedEntry, managedOfSent, managedOfText, textOfManaged, textOfSole } from './managed-fields.js';
+import {
+  type ManagedEntry,
+  readClientManagedFields,
+  parseManagedFields,
+  serializeManagedFields,
+  serializeSingleManager,
+} from './managed-fields.js';
 import type { KindDefinition } from '../kinds/kind.js';
 import type { Create, WriteTarget } from '../messages/resource.js';
 import { apiVersionOf } from '../meta/group-version.js';
 import type { KubeObject } from '../meta/object.js';
-import { withReplicasHere, withReplicasThere } from './moved-replicas.js';
+import { toWriterReplicasPath, fromWriterReplicasPath } from './moved-replicas.js';
 
 /** The manager of clients that don't send a name. */
 const UNKNOWN = 'unknown';
@@ -29,10 +35,11 @@ function listOfNew(
 ): string {
   const writer = writerOf(definition, fieldManager);
   const fields = ownFields ?? createdFieldsText(object, definition);
-  if (isApplied) return textOfSole({ ...writer, operation: 'Apply', time }, fields);
-  const before = Array.isArray(sent) && !isReset(sent) ? managedOfSent(sent) : undefined;
-  if (!before?.length) return fields === NO_FIELDS ? '' : textOfSole({ ...writer, operation: 'Update', time }, fields);
-  return textOfManaged(afterUpdate(before, { changed: setOfText(fields), removed: EMPTY }, writer, time));
+  if (isApplied) return serializeSingleManager({ ...writer, operation: 'Apply', time }, fields);
+  const before = Array.isArray(sent) && !isReset(sent) ? readClientManagedFields(sent) : undefined;
+  if (!before?.length)
+    return fields === NO_FIELDS ? '' : serializeSingleManager({ ...writer, operation: 'Update', time }, fields);
+  return serializeManagedFields(updateOwnership(before, { changed: setOfText(fields), removed: EMPTY }, writer, time));
 }
 
 function listAfter(
@@ -45,21 +52,22 @@ function listAfter(
   time: string,
 ): string {
   if (Array.isArray(sent) && isReset(sent)) return '';
-  const sentEntries = Array.isArray(sent) && JSON.stringify(sent) !== before ? managedOfSent(sent) : undefined;
+  const sentEntries =
+    Array.isArray(sent) && JSON.stringify(sent) !== before ? readClientManagedFields(sent) : undefined;
   if (previous === next && !sentEntries?.length) return before;
-  const listed = sentEntries?.length ? sentEntries : managedOfText(before);
+  const listed = sentEntries?.length ? sentEntries : parseManagedFields(before);
   const isScale = writer.subresource === 'scale';
-  const entries = isScale ? withReplicasHere(listed, definition) : listed;
+  const entries = isScale ? toWriterReplicasPath(listed, definition) : listed;
   if (entries.length === 0) return '';
   const changes = changesBetween(previous, next, valuesOf(definition));
-  const after = afterUpdate(
+  const after = updateOwnership(
     entries,
     withoutReset(changes, resetFieldsOf(definition, writer.subresource)),
     writer,
     time,
   );
   if (after === entries && !sentEntries?.length) return before;
-  return textOfManaged(isScale ? withReplicasThere(withoutTimeOf(after, writer), definition) : after);
+  return serializeManagedFields(isScale ? fromWriterReplicasPath(withoutTimeOf(after, writer), definition) : after);
 }
 
 /** Kubernetes records no time for managers that wrote through `scale`. */
@@ -92,11 +100,11 @@ const unlessTooDeep =
   };
 
 /** Computes managedFields for a create. `sent` is the list in the request's object. */
-export const managersOfNew = unlessTooDeep(listOfNew);
+export const managedFieldsForCreate = unlessTooDeep(listOfNew);
 
 /**
  * Computes managedFields for an update or patch. `before` is the stored list. `sent`, the list in the request's object,
  * replaces it unless it is empty or malformed, so that clients can edit ownership. An object whose list was cleared has
  * none until the next apply.
  */
-export const managersAfter = unlessTooDeep(listAfter);
+export const managedFieldsForUpdate = unlessTooDeep(listAfter);

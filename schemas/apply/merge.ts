@@ -3,7 +3,7 @@ import { deepEqual } from '../meta/deep-equal.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { setOwn } from '../patch/json-value.js';
 import { itemElement } from './path-element.js';
-import { ATOMIC, type Fields, fieldIn, isFields, isHollow, itemsOf, structureOf } from './values.js';
+import { ATOMIC, type Fields, fieldIn, isFields, hasNoChildren, itemsOf, structureOf } from './values.js';
 
 /** Shares unchanged subtrees, and returns `object` itself if nothing changed. */
 export function merged<T extends object>(object: T, applied: object, schema: ValueSchema): T {
@@ -13,7 +13,7 @@ export function merged<T extends object>(object: T, applied: object, schema: Val
 function merge(value: unknown, applied: unknown, schema: ValueSchema): unknown {
   if (value === undefined) return applied;
   const structure = structureOf(applied, schema);
-  if (structure === 'whole' || (isHollow(value) && isHollow(applied)))
+  if (structure === 'whole' || (hasNoChildren(value) && hasNoChildren(applied)))
     return deepEqual(value, applied) ? value : applied;
   if (structure === 'fields') return isFields(value) ? mergeFields(value, applied, schema) : applied;
   return Array.isArray(value) ? mergeItems(value, applied, schema) : applied;

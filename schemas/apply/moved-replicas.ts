@@ -18,14 +18,14 @@ type Moves = readonly (readonly [from: FieldSet, to: FieldSet])[];
 const ASIDE = setOfPath('f:\0');
 
 /** Translates entries to the replicas path of `definition`. Returns the same list if all versions use the same path. */
-export const withReplicasHere = (entries: Entries, definition: KindDefinition): Entries =>
+export const toWriterReplicasPath = (entries: Entries, definition: KindDefinition): Entries =>
   moved(entries, definition, (here, there) => [
     [there, here],
     [here, ASIDE],
   ]);
 
 /** The inverse of `toWriterReplicasPath`. */
-export const withReplicasThere = (entries: Entries, definition: KindDefinition): Entries =>
+export const fromWriterReplicasPath = (entries: Entries, definition: KindDefinition): Entries =>
   moved(entries, definition, (here, there) => [
     [here, there],
     [ASIDE, here],

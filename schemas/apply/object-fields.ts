@@ -4,13 +4,13 @@ import { EMPTY, type FieldSet, isEmpty } from './field-set.js';
 import { ATOMIC, isNamed } from './values.js';
 
 /** Adds each named field that has children in the set. */
-export function withObjects(set: FieldSet, schema: ValueSchema): FieldSet {
+export function withParentFields(set: FieldSet, schema: ValueSchema): FieldSet {
   if (set.fields.size === 0) return set;
   const fields = new Map<string, FieldSet>();
   for (const [element, inner] of set.fields) {
     const isField = element.startsWith('f:');
     const part = (isField ? schema.fieldOf(element.slice(2)) : schema.items) ?? ATOMIC;
-    const all = withObjects(inner, part);
+    const all = withParentFields(inner, part);
     const isObject = isField && !inner.isOwn && isNamed(schema, part) && inner.fields.size > 0;
     fields.set(element, isObject ? { isOwn: true, fields: all.fields } : all);
   }

@@ -11,16 +11,16 @@ type Key = NonNullable<ValueSchema['keys']>[number];
 
 const fieldElements = new Map<string, string>();
 /** Map keys come from clients, so the cache is bounded. */
-const KEPT_MAX = 4_096;
+const CACHED_FIELDS_MAX = 4_096;
 /** The maximum number of cached elements per key name. */
-const KEYS_KEPT_MAX = 1_024;
+const CACHED_KEYS_MAX = 1_024;
 
 /** Interns the element, because it is used as a key in many sets. */
 export function fieldElement(name: string): string {
   let element = fieldElements.get(name);
   if (element === undefined) {
     element = `f:${name}`;
-    if (fieldElements.size < KEPT_MAX) fieldElements.set(name, element);
+    if (fieldElements.size < CACHED_FIELDS_MAX) fieldElements.set(name, element);
   }
   return element;
 }
@@ -55,7 +55,7 @@ function keyElement(item: Readonly<Record<string, unknown>>, { name, default: by
   let element = known.get(value);
   if (element === undefined) {
     element = `k:{${goJson(name)}:${goJson(value)}}`;
-    if (known.size >= KEYS_KEPT_MAX) known.clear();
+    if (known.size >= CACHED_KEYS_MAX) known.clear();
     known.set(value, element);
   }
   return element;
@@ -99,16 +99,16 @@ function keysOf(element: string): [name: string, value: unknown][] {
 }
 
 /** Formats an element for messages: `.image`, `[name="web"]`, `[="a"]`. */
-export function shownElement(element: string): string {
+export function formatElement(element: string): string {
   const rest = element.slice(2);
   if (element.startsWith('f:')) return `.${rest}`;
-  if (element.startsWith('v:')) return `[=${shownValue(parseExactly(rest))}]`;
+  if (element.startsWith('v:')) return `[=${formatValue(parseExactly(rest))}]`;
   if (element.startsWith('i:')) return `[${rest}]`;
-  const keys = keysOf(element).map(([name, value]) => `${name}=${shownValue(value)}`);
+  const keys = keysOf(element).map(([name, value]) => `${name}=${formatValue(value)}`);
   return `[${keys.join(',')}]`;
 }
 
-const shownValue = (value: unknown): string => JSON.stringify(value);
+const formatValue = (value: unknown): string => JSON.stringify(value);
 
 const KINDS = 'fkvi';
 const plainKeys = /^[kv]:[{"][\w":,{}./-]*$/;

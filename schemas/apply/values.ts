@@ -27,7 +27,7 @@ export function structureOf(value: unknown, schema: ValueSchema): Structure {
 }
 
 /** Whether the value has no children that could be owned. */
-export function isHollow(value: unknown): boolean {
+export function hasNoChildren(value: unknown): boolean {
   if (Array.isArray(value)) return value.length === 0;
   if (!isFields(value)) return true;
   for (const name in value) if (value[name] !== undefined) return false;
@@ -55,7 +55,7 @@ export function itemsOf(list: unknown, schema: ValueSchema): ReadonlyMap<string,
 }
 
 /** Yields each child of a value as its path element, value and schema. */
-export function* partsOf(value: unknown, schema: ValueSchema): Generator<[string, unknown, ValueSchema]> {
+export function* childrenOf(value: unknown, schema: ValueSchema): Generator<[string, unknown, ValueSchema]> {
   if (Array.isArray(value)) {
     const { items = ATOMIC } = schema;
     for (const [element, item] of itemsOf(value, schema)) yield [element, item, items];

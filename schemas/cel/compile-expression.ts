@@ -45,23 +45,23 @@ export function compileExpression(
   objectTypes?: ObjectTypes,
 ): Compilation {
   const parsed = parse(text);
-  if ('errors' in parsed) return refuse(text, parsed.errors);
+  if ('errors' in parsed) return toCompileError(text, parsed.errors);
   const root = parsed.expression;
   const types = new Map(Array.from(variables, ([name, { type }]) => [name, type]));
   const errors = checkTypes(root, types, objectTypes);
   if (errors.length === 0) errors.push(...checkLiterals(root));
-  if (errors.length > 0) return refuse(text, errors);
+  if (errors.length > 0) return toCompileError(text, errors);
   try {
-    return { expression: makeReady(root, variables) };
+    return { expression: buildProgram(root, variables) };
   } catch (failure) {
     if (failure instanceof Failure) return { errors: failure.message };
     throw failure;
   }
 }
 
-const refuse = (text: string, errors: readonly SourceError[]) => ({ errors: describeErrors(text, errors) });
+const toCompileError = (text: string, errors: readonly SourceError[]) => ({ errors: describeErrors(text, errors) });
 
-function makeReady(root: Expression, variables: ReadonlyMap<string, Declared>): CompiledExpression {
+function buildProgram(root: Expression, variables: ReadonlyMap<string, Declared>): CompiledExpression {
   const names = [...variables.keys()];
   const { run, slotsCount } = compileProgram(root, names);
   const rest = Array.from({ length: slotsCount - names.length }, () => undefined);

@@ -11,7 +11,7 @@ export const certificatesIn = (pem: string): readonly string[] => pem.match(CERT
  * Returns Go's error message for an unusable bundle (base64-encoded PEM), or undefined for a valid or empty one. One
  * valid certificate is enough.
  */
-export function whyNoCaBundle(base64 = ''): string | undefined {
+export function findCaBundleError(base64 = ''): string | undefined {
   const text = Buffer.from(base64, 'base64').toString('latin1');
   if (text === '') return undefined;
   if (!text.includes('-----BEGIN ')) return 'unable to parse bytes as PEM block';

@@ -5,39 +5,39 @@ import { checkJunctions } from './check-junctions.js';
 import { BOOLEAN, kindOf, LIST, OBJECT, TEXT } from './json-kind.js';
 import { checkNumber } from './number-checks.js';
 import { isUnchanged, NONE, previousField, previousItems } from './ratcheting.js';
-import { Place, Report } from './report.js';
+import { ValidationPath, ValidationReport } from './validation-report.js';
 import type { SchemaNode } from './schema-node.js';
 import { wrongTypeText } from './value-types.js';
 
 /** `prefix` is the path of the field that holds the value, unless it is the whole object. */
-export function valueErrors(value: unknown, node: SchemaNode, prefix = ''): FieldError[] {
-  const place = new Place(prefix);
-  const first = new Report(place, true);
+export function validateValue(value: unknown, node: SchemaNode, prefix = ''): FieldError[] {
+  const path = new ValidationPath(prefix);
+  const first = new ValidationReport(path, true);
   checkValue(value, node, first);
-  if (first.isGood) return [];
-  const report = new Report(place);
+  if (first.isValid) return [];
+  const report = new ValidationReport(path);
   checkValue(value, node, report);
   return report.errors;
 }
 
 /** Like `validateValue`, but omits errors in parts that are unchanged since `previous` (ratcheting). */
-export function changeErrors(value: unknown, previous: unknown, node: SchemaNode, prefix = ''): FieldError[] {
-  const errors = valueErrors(value, node, prefix);
+export function validateChange(value: unknown, previous: unknown, node: SchemaNode, prefix = ''): FieldError[] {
+  const errors = validateValue(value, node, prefix);
   if (errors.length === 0) return errors; // The common case needs no comparison with `previous`.
-  const report = new Report(new Place(prefix));
+  const report = new ValidationReport(new ValidationPath(prefix));
   checkPart(value, node, report, previous);
   return report.errors;
 }
 
 /** `previous` is the old value of this part, or NONE if the part is new. */
-function checkPart(value: unknown, node: SchemaNode, report: Report, previous: unknown): void {
+function checkPart(value: unknown, node: SchemaNode, report: ValidationReport, previous: unknown): void {
   if (previous === NONE) return checkValue(value, node, report);
-  const own = new Report(report.place);
+  const own = new ValidationReport(report.path);
   checkValue(value, node, own, previous);
-  if (!own.isGood && !isUnchanged(value, previous, node)) report.merge(own);
+  if (!own.isValid && !isUnchanged(value, previous, node)) report.merge(own);
 }
 
-function checkValue(value: unknown, node: SchemaNode, report: Report, previous: unknown = NONE): void {
+function checkValue(value: unknown, node: SchemaNode, report: ValidationReport, previous: unknown = NONE): void {
   const { checks } = node;
   if (value === null || value === undefined) {
     if (node.nullable || node.accepts === undefined) report.matches++;
@@ -64,17 +64,17 @@ function checkValue(value: unknown, node: SchemaNode, report: Report, previous: 
   if (kind === OBJECT) checkFields(value as JsonObject, node, report, previous);
 }
 
-function checkType(kind: number, { accepts, typeText, format }: SchemaNode, report: Report): void {
+function checkType(kind: number, { accepts, typeText, format }: SchemaNode, report: ValidationReport): void {
   if (accepts === undefined) return;
   report.matches++;
   if (kind & accepts) report.matches++;
   else report.wrongType(...wrongTypeText(kind, typeText, format));
 }
 
-function checkItems(list: readonly unknown[], node: SchemaNode, report: Report, previous: unknown): void {
+function checkItems(list: readonly unknown[], node: SchemaNode, report: ValidationReport, previous: unknown): void {
   const { items } = node;
   if (!items) return;
-  const { steps } = report.place;
+  const { steps } = report.path;
   const before = previousItems(previous, node);
   for (let at = 0; at < list.length; at++) {
     steps.push(at);
@@ -83,8 +83,8 @@ function checkItems(list: readonly unknown[], node: SchemaNode, report: Report, 
   }
 }
 
-function checkFields(object: JsonObject, node: SchemaNode, report: Report, previous: unknown): void {
-  const { steps } = report.place;
+function checkFields(object: JsonObject, node: SchemaNode, report: ValidationReport, previous: unknown): void {
+  const { steps } = report.path;
   report.matches++;
   if (node.checks) node.checks.object(Object.keys(object).length, report);
   for (const name in object) {

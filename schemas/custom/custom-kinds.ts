@@ -83,7 +83,9 @@ function kindOfVersion(
       : {}),
     hasGeneration: true,
     requiresResourceVersionOnUpdate: true,
-    ...(version === stored ? {} : { conversion: renaming({ group, version: stored.name }, { group, version: name }) }),
+    ...(version === stored
+      ? {}
+      : { conversion: apiVersionConversion({ group, version: stored.name }, { group, version: name }) }),
     selectableFields: selectableFieldsOf(selectableFields),
     applyDefaults: (object: KubeObject) => rules.applyDefaults(object),
     prepareForCreate: preparations.forCreate,
@@ -108,7 +110,10 @@ function structureOf(rules: CustomTypeRules, document: () => CustomStructure['op
   };
 }
 
-function renaming(stored: Parameters<typeof apiVersionOf>[0], shown: Parameters<typeof apiVersionOf>[0]): Conversion {
+function apiVersionConversion(
+  stored: Parameters<typeof apiVersionOf>[0],
+  shown: Parameters<typeof apiVersionOf>[0],
+): Conversion {
   const renamed = (apiVersion: string) => (object: KubeObject) => ({ ...object, apiVersion });
   return { toStored: renamed(apiVersionOf(stored)), fromStored: renamed(apiVersionOf(shown)) };
 }

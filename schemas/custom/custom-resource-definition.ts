@@ -2,8 +2,8 @@
  * apiextensions.k8s.io/v1 CustomResourceDefinition. The handling of custom resources themselves is in schemas/custom.
  */
 import type { CustomResourceDefinition } from './definition.js';
-import { changedDefinitionErrors, newDefinitionErrors } from './definition-rules.js';
-import { doomedDefinition } from './terminating.js';
+import { validateDefinitionUpdate, validateNewDefinition } from './definition-rules.js';
+import { markDefinitionTerminating } from './terminating.js';
 import { checkNames } from './name-rules.js';
 import { unknownFormats } from './unknown-formats.js';
 import type { FieldError } from '../errors.js';
@@ -84,14 +84,14 @@ export const customResourceDefinition = defineKind<WritableDefinition>({
         const status = previous.status ?? {};
         next.status = { ...status, storedVersions: storedVersions(next, status.storedVersions) };
       },
-      validate: changedDefinitionErrors,
+      validate: validateDefinitionUpdate,
     },
   },
   prepareForStatusUpdate(next, previous) {
     next.spec = previous.spec;
   },
-  beginDeletion: doomedDefinition,
-  validate: newDefinitionErrors,
+  beginDeletion: markDefinitionTerminating,
+  validate: validateNewDefinition,
   validateStatusUpdate,
   warningsOf,
 

@@ -9,12 +9,17 @@ import { invalid } from '../meta/field-errors.js';
 import { validateObjectMeta } from '../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../meta/names.js';
 import type { KubeObject } from '../meta/object.js';
-import { changeErrors, valueErrors } from './check-value.js';
+import { validateChange, validateValue } from './check-value.js';
 import { withDefaults } from './defaults.js';
 import type { JsonSchema } from './definition.js';
 import { keyedListErrors } from './keyed-lists.js';
-import { pruned } from './prune.js';
-import { knownMetadata, MalformedMetadataError, resourceErrors, withKnownMetadata } from './resource-metadata.js';
+import { prune } from './prune.js';
+import {
+  normalizeMetadata,
+  MalformedMetadataError,
+  checkEmbeddedResources,
+  normalizeEmbeddedMetadata,
+} from './resource-metadata.js';
 import { scaleSpecErrors, scaleStatusErrors } from './scale-rules.js';
 import { HAS_RULES } from './schema-marks.js';
 import { SchemaNode } from './schema-node.js';
@@ -59,9 +64,9 @@ export class CustomTypeRules {
   prune(object: KubeObject): ReturnType<CustomStructure['prune']> {
     const [unknown, inner]: [string[], string[]] = [[], []];
     try {
-      const metadata = object.metadata && knownMetadata(object.metadata, 'metadata', unknown);
-      const known = pruned(object, this.root, true);
-      const whole = withKnownMetadata(known.value, this.root, '', inner) as KubeObject;
+      const metadata = object.metadata && normalizeMetadata(object.metadata, 'metadata', unknown);
+      const known = prune(object, this.root, true);
+      const whole = normalizeEmbeddedMetadata(known.value, this.root, '', inner) as KubeObject;
       const isSame = metadata === object.metadata;
       return {
         object: isSame ? whole : { ...whole, metadata: metadata as KubeObject['metadata'] },
@@ -82,23 +87,23 @@ export class CustomTypeRules {
   validate(object: KubeObject): FieldError[] {
     const { namespaced, root } = this;
     const errors = validateObjectMeta(object.metadata, { namespaced, nameRule: dns1123Subdomain, anyFinalizer: true });
-    errors.push(...valueErrors(object, root), ...this.#scaleErrors(object));
-    resourceErrors(errors, object, root, '');
+    errors.push(...validateValue(object, root), ...this.#scaleErrors(object));
+    checkEmbeddedResources(errors, object, root, '');
     errors.push(...keyedListErrors(object, root));
     return this.#withRuleErrors(errors, object);
   }
 
   /** Does not validate metadata. Invalid values that are unchanged are accepted (ratcheting). */
   validateUpdate(next: KubeObject, previous: KubeObject): FieldError[] {
-    const errors = [...changeErrors(next, previous, this.root), ...this.#scaleErrors(next)];
-    resourceErrors(errors, next, this.root, '');
+    const errors = [...validateChange(next, previous, this.root), ...this.#scaleErrors(next)];
+    checkEmbeddedResources(errors, next, this.root, '');
     errors.push(...this.#newListErrors(next, previous));
     return this.#withRuleErrors(errors, next, previous);
   }
 
   validateStatusUpdate(next: KubeObject, previous: KubeObject): FieldError[] {
     const node = this.root.schemaOf('status');
-    const errors = node && 'status' in next ? changeErrors(next['status'], previous['status'], node, 'status') : [];
+    const errors = node && 'status' in next ? validateChange(next['status'], previous['status'], node, 'status') : [];
     if (this.scale) errors.push(...scaleStatusErrors(next, this.scale));
     errors.push(...this.#newListErrors(next, previous));
     return this.#withRuleErrors(errors, next, previous);

@@ -4,10 +4,10 @@ import type { FieldError } from '../errors.js';
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { invalid } from '../meta/field-errors.js';
-import { valueErrors } from './check-value.js';
+import { validateValue } from './check-value.js';
 import type { JsonSchema } from './definition.js';
-import { META_FIELDS, pruned } from './prune.js';
-import { MalformedMetadataError, resourceErrors, withKnownMetadata } from './resource-metadata.js';
+import { META_FIELDS, prune } from './prune.js';
+import { MalformedMetadataError, checkEmbeddedResources, normalizeEmbeddedMetadata } from './resource-metadata.js';
 import { HAS_RULES } from './schema-marks.js';
 import type { SchemaNode } from './schema-node.js';
 
@@ -15,7 +15,7 @@ import type { SchemaNode } from './schema-node.js';
 interface Resource {
   readonly node: SchemaNode;
   /** Builds a resource that has `value` at the schema's path. */
-  holding(value: unknown): unknown;
+  wrap(value: unknown): unknown;
 }
 
 /** `node` is the compiled `schema`, which must be structural. */
@@ -38,26 +38,26 @@ function checkDefault(
   }
   const around = node.isResource ? undefined : metadataOf;
   if (items && node.items) {
-    const inner = around && { ...around, holding: (item: unknown) => around.holding([item]) };
+    const inner = around && { ...around, holding: (item: unknown) => around.wrap([item]) };
     checkDefault(errors, items, node.items, path.child('items'), inner);
   }
   for (const [name, property] of Object.entries(properties)) {
     const own = around ?? (node.isResource && META_FIELDS.has(name) ? resourceOf(node) : undefined);
-    const inner = own && { ...own, holding: (field: unknown) => own.holding({ [name]: field }) };
+    const inner = own && { ...own, holding: (field: unknown) => own.wrap({ [name]: field }) };
     checkDefault(errors, property, node.properties!.get(name)!, path.child('properties').key(name), inner);
   }
 }
 
 function resourceOf(node: SchemaNode): Resource {
-  return { node, holding: (fields) => ({ apiVersion: 'validation/v1', kind: 'Validation', ...(fields as object) }) };
+  return { node, wrap: (fields) => ({ apiVersion: 'validation/v1', kind: 'Validation', ...(fields as object) }) };
 }
 
 function checkOwnDefault(errors: Errors, value: unknown, schema: JsonSchema, node: SchemaNode, path: Path): void {
-  if (pruned(value, node).unknown.length > 0) errors.push(invalid(path, value, 'must not have unknown fields'));
+  if (prune(value, node).unknown.length > 0) errors.push(invalid(path, value, 'must not have unknown fields'));
   const found: Errors = [];
   const whyMalformed = resourceProblem(found, value, node, String(path));
   if (whyMalformed !== undefined) errors.push(invalid(path, value, whyMalformed));
-  else if (found.length === 0) found.push(...valueErrors(value, node, String(path)));
+  else if (found.length === 0) found.push(...validateValue(value, node, String(path)));
   const isGood = whyMalformed === undefined && found.length === 0;
   errors.push(...(isGood && node.has & HAS_RULES ? ruleErrors(value, schema, path) : found));
 }
@@ -75,9 +75,9 @@ function ruleErrors(value: unknown, schema: JsonSchema, path: Path): readonly Fi
 
 function checkMetadataDefault(errors: Errors, value: unknown, node: SchemaNode, path: Path, around: Resource): void {
   const found: Errors = [];
-  const problem = resourceProblem(found, around.holding(value), around.node, '');
+  const problem = resourceProblem(found, around.wrap(value), around.node, '');
   const texts = problem === undefined ? found.map(({ field, message }) => `${field}: ${message}`) : [problem];
-  if (texts.length === 0) errors.push(...valueErrors(value, node, String(path)));
+  if (texts.length === 0) errors.push(...validateValue(value, node, String(path)));
   else {
     const text = texts.length === 1 ? texts[0] : `[${texts.join(', ')}]`;
     errors.push(invalid(path, value, `must result in valid metadata: ${text}`));
@@ -89,8 +89,8 @@ function checkMetadataDefault(errors: Errors, value: unknown, node: SchemaNode, 
  */
 function resourceProblem(errors: Errors, value: unknown, node: SchemaNode, path: string): string | undefined {
   try {
-    withKnownMetadata(value, node, path, []);
-    resourceErrors(errors, value, node, path);
+    normalizeEmbeddedMetadata(value, node, path, []);
+    checkEmbeddedResources(errors, value, node, path);
     return undefined;
   } catch (error) {
     if (error instanceof MalformedMetadataError) return error.message;

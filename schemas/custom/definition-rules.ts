@@ -7,17 +7,17 @@ import { IMMUTABLE, invalid, notSupported, required } from '../meta/field-errors
 import { validateObjectMeta } from '../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../meta/names.js';
 import { approvalErrors } from './api-approval.js';
-import { caBundleOf, whyNoCaBundle } from './ca-bundle.js';
+import { caBundleOf, findCaBundleError } from './ca-bundle.js';
 import { checkConversion } from './conversion-rules.js';
 import type { CustomResourceDefinition, DefinitionVersion } from './definition.js';
-import { checkNames, checkNamesAreThere } from './name-rules.js';
+import { checkNames, checkRequiredNames } from './name-rules.js';
 import { checkCommonParts, checkVersions } from './version-list-rules.js';
 
 type Spec = CustomResourceDefinition['spec'];
 
 const NAMES = SPEC.child('names');
 
-export function newDefinitionErrors(definition: CustomResourceDefinition): FieldError[] {
+export function validateNewDefinition(definition: CustomResourceDefinition): FieldError[] {
   const { metadata, spec } = definition;
   const wanted = `${spec.names.plural}.${spec.group}`;
   const nameRule = (name: string) => {
@@ -34,7 +34,7 @@ export function newDefinitionErrors(definition: CustomResourceDefinition): Field
  * Objects are stored by group, plural, kind and scope, so these are immutable: the last two once the CRD is
  * established.
  */
-export function changedDefinitionErrors(
+export function validateDefinitionUpdate(
   next: CustomResourceDefinition,
   previous: CustomResourceDefinition,
 ): FieldError[] {
@@ -42,7 +42,7 @@ export function changedDefinitionErrors(
   const isEstablished = conditionOf(previous.status?.conditions, 'Established')?.status === 'True';
   checkSpec(errors, next.spec);
   // Until the CRD is established, a bad bundle only prevents that.
-  if (isEstablished && whyNoCaBundle(caBundleOf(previous)) === undefined) checkCaBundle(errors, next);
+  if (isEstablished && findCaBundleError(caBundleOf(previous)) === undefined) checkCaBundle(errors, next);
   const check = (path: Path, after: string, before: string) => {
     if (after !== before) errors.push(invalid(path, after, IMMUTABLE));
   };
@@ -60,7 +60,7 @@ function checkSpec(errors: Errors, spec: Spec): void {
   checkGroup(errors, spec.group, SPEC.child('group'));
   checkScope(errors, spec.scope, SPEC.child('scope'));
   checkVersions(errors, spec);
-  checkNamesAreThere(errors, spec.names, NAMES);
+  checkRequiredNames(errors, spec.names, NAMES);
   checkNames(errors, spec.names, NAMES);
   checkCommonParts(errors, spec);
   if (spec.conversion) checkConversion(errors, spec.conversion, SPEC.child('conversion'));
@@ -72,7 +72,7 @@ function checkSpec(errors: Errors, spec: Spec): void {
 
 function checkCaBundle(errors: Errors, definition: CustomResourceDefinition): void {
   const bundle = caBundleOf(definition);
-  const why = whyNoCaBundle(bundle);
+  const why = findCaBundleError(bundle);
   if (why) errors.push(invalid(SPEC.child('conversion').child('webhookClientConfig').child('caBundle'), bundle, why));
 }
 

@@ -8,7 +8,7 @@ export interface FieldReference {
 }
 
 /** Returns the field, or Kubernetes' error message if the path is invalid. */
-export function referredField(text: string, root: JsonSchema): FieldReference | string {
+export function resolveFieldReference(text: string, root: JsonSchema): FieldReference | string {
   let field: FieldReference = { path: '', schema: root };
   const tokens = text.match(/[.[\]]|[^.[\]]+/g) ?? [];
   for (let at = 0; at < tokens.length; at += 2) {

@@ -17,7 +17,7 @@ function checkParts(errors: FieldError[], value: unknown, node: SchemaNode, path
   if (!(node.has & HAS_KEYED_LISTS)) return;
   if (Array.isArray(value)) {
     if (node.listType === 'set') {
-      eachRepeated(value, textOf, (item, at) => errors.push(duplicate(`${path}[${at}]`, item)));
+      forEachDuplicate(value, textOf, (item, at) => errors.push(duplicate(`${path}[${at}]`, item)));
     }
     if (node.listType === 'map') checkMap(errors, value, node, path);
     const { items } = node;
@@ -43,7 +43,7 @@ function checkMap(
   }
   const fieldsOf = (item: unknown) => (isJsonObject(item) ? listMapKeys.filter((key) => Object.hasOwn(item, key)) : []);
   const valueOf = (item: unknown, key: string) => (item as Record<string, unknown>)[key];
-  eachRepeated(
+  forEachDuplicate(
     list,
     (item) => fieldsOf(item).reduce((text, key) => `${text}${key}=${textOf(valueOf(item, key))}\0`, ''),
     (item, at) => {
@@ -54,10 +54,10 @@ function checkMap(
 }
 
 /** Calls `onDuplicate` for the second occurrence of each repeated item, and not for later ones. */
-function eachRepeated(
+function forEachDuplicate(
   list: readonly unknown[],
   keyOf: (item: unknown) => string,
-  tell: (item: unknown, at: number) => void,
+  onDuplicate: (item: unknown, at: number) => void,
 ): void {
   if (list.length < 2) return;
   const times = new Map<string, number>();
@@ -65,7 +65,7 @@ function eachRepeated(
     const key = keyOf(list[at]);
     const before = times.get(key) ?? 0;
     times.set(key, before + 1);
-    if (before === 1) tell(list[at], at);
+    if (before === 1) onDuplicate(list[at], at);
   }
 }
 

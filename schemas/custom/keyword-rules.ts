@@ -10,7 +10,7 @@ const TYPES: readonly string[] = ['array', 'boolean', 'integer', 'number', 'obje
 const META: readonly string[] = ['metadata', 'kind', 'apiVersion'];
 const UNSUPPORTED = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const;
 
-interface Place {
+interface SchemaContext {
   readonly path: Path;
   /** Whether the schema describes resource metadata or something inside it. */
   readonly isMeta: boolean;
@@ -23,16 +23,16 @@ export function checkKeywords(errors: Errors, schema: RawSchema, path: Path, roo
   checkSchema(errors, schema, { path, isMeta: false }, root);
 }
 
-function checkSchema(errors: Errors, schema: RawSchema, place: Place, isRoot = false): void {
-  const { path } = place;
-  checkStandard(errors, schema, place);
+function checkSchema(errors: Errors, schema: RawSchema, context: SchemaContext, isRoot = false): void {
+  const { path } = context;
+  checkStandard(errors, schema, context);
   if (schema.uniqueItems) {
     const why = 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic';
     errors.push(forbidden(path.child('uniqueItems'), why));
   }
-  checkAdditional(errors, schema, place);
-  checkProperties(errors, schema, place, isRoot);
-  const inner = (one: JsonSchema, at: Path) => checkSchema(errors, one, { ...place, path: at });
+  checkAdditional(errors, schema, context);
+  checkProperties(errors, schema, context, isRoot);
+  const inner = (one: JsonSchema, at: Path) => checkSchema(errors, one, { ...context, path: at });
   const { not, allOf = [], oneOf = [], anyOf = [], items } = schema;
   if (not) inner(not, path.child('not'));
   for (const [keyword, all] of Object.entries({ allOf, oneOf, anyOf })) {
@@ -45,7 +45,7 @@ function checkSchema(errors: Errors, schema: RawSchema, place: Place, isRoot = f
   checkListAndMapTypes(errors, schema, path);
 }
 
-function checkStandard(errors: Errors, schema: RawSchema, { path, isMeta, whyNoDefault }: Place): void {
+function checkStandard(errors: Errors, schema: RawSchema, { path, isMeta, whyNoDefault }: SchemaContext): void {
   const { type = '' } = schema;
   if (type !== '' && !TYPES.includes(type)) errors.push(notSupported(path.child('type'), type, TYPES));
   if (schema.default !== undefined && whyNoDefault) {
@@ -69,23 +69,23 @@ function checkStandard(errors: Errors, schema: RawSchema, { path, isMeta, whyNoD
 const isPresent = (value: unknown): boolean =>
   typeof value === 'object' && value !== null ? Object.keys(value).length > 0 : value !== undefined && value !== '';
 
-function checkAdditional(errors: Errors, schema: RawSchema, place: Place): void {
+function checkAdditional(errors: Errors, schema: RawSchema, context: SchemaContext): void {
   const { additionalProperties: additional, properties = {} } = schema;
-  const path = place.path.child('additionalProperties');
+  const path = context.path.child('additionalProperties');
   if (additional !== undefined && additional !== true && Object.keys(properties).length > 0) {
     errors.push(forbidden(path, 'additionalProperties and properties are mutual exclusive'));
   }
   if (typeof additional !== 'object') return;
   const whyNoDefault = 'inside additionalProperties applying to object metadata';
-  checkSchema(errors, additional, { ...place, path, ...(place.isMeta ? { whyNoDefault } : {}) });
+  checkSchema(errors, additional, { ...context, path, ...(context.isMeta ? { whyNoDefault } : {}) });
 }
 
-function checkProperties(errors: Errors, schema: RawSchema, place: Place, isRoot: boolean): void {
+function checkProperties(errors: Errors, schema: RawSchema, context: SchemaContext, isRoot: boolean): void {
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
-    const path = place.path.child('properties').key(name);
+    const path = context.path.child('properties').key(name);
     const isMeta = (isRoot || schema['x-kubernetes-embedded-resource'] === true) && META.includes(name);
-    const whyNoDefault = isMeta && isRoot ? `in top-level ${name}` : place.whyNoDefault;
-    const inner = { path, isMeta: place.isMeta || isMeta };
+    const whyNoDefault = isMeta && isRoot ? `in top-level ${name}` : context.whyNoDefault;
+    const inner = { path, isMeta: context.isMeta || isMeta };
     checkSchema(errors, property, whyNoDefault ? { ...inner, whyNoDefault } : inner);
   }
 }

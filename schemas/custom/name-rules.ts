@@ -31,7 +31,7 @@ function checkAll(errors: Errors, names: readonly string[], path: Path): void {
   });
 }
 
-export function checkNamesAreThere(errors: Errors, names: Partial<DefinitionNames>, path: Path): void {
+export function checkRequiredNames(errors: Errors, names: Partial<DefinitionNames>, path: Path): void {
   for (const name of ['plural', 'singular', 'kind', 'listKind'] as const) {
     if (!names[name]) errors.push(required(path.child(name)));
   }

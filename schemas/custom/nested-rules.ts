@@ -1,5 +1,5 @@
 /** Schemas inside anyOf, oneOf, allOf and not may constrain values, but must not define structure. */
-import { whyNoPattern } from '../cel/regex/pattern.js';
+import { findPatternError } from '../cel/regex/pattern.js';
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { deepEqual } from '../meta/deep-equal.js';
@@ -24,7 +24,7 @@ export function checkValueRules(
   allOf.forEach((inner, at) => checkNested(errors, inner, path.child('allOf').index(at), skipsFirst && at === 0));
   oneOf.forEach((inner, at) => checkNested(errors, inner, path.child('oneOf').index(at)));
   if (not) checkNested(errors, not, path.child('not'));
-  const why = pattern ? whyNoPattern(pattern) : undefined;
+  const why = pattern ? findPatternError(pattern) : undefined;
   if (why) {
     errors.push(invalid(path.child('pattern'), pattern, `must be a valid regular expression, but isn't: ${why}`));
   }

@@ -1,7 +1,7 @@
 /** Validates numbers against a schema's numeric keywords. */
 import { goFloat } from '../meta/go-float.js';
 import type { JsonSchema } from './definition.js';
-import type { Report } from './report.js';
+import type { ValidationReport } from './validation-report.js';
 
 const INT32_MAX = 2 ** 31 - 1;
 const FLOAT32_END = 2 ** 128 - 2 ** 103;
@@ -13,7 +13,7 @@ const ROUNDING_MAX = 1e-9;
  * truncated for comparison with an integer: 0 satisfies a minimum of 0.5, and a multipleOf below 1 rejects every
  * integer.
  */
-export function checkNumber(value: number, type: NumberType, keywords: NumberKeywords, report: Report): void {
+export function checkNumber(value: number, type: NumberType, keywords: NumberKeywords, report: ValidationReport): void {
   checkRange('Checked', value, type, report);
   const { multipleOf, minimum, exclusiveMinimum, maximum, exclusiveMaximum } = keywords;
   const limitOf = (what: string, given: number) => {
@@ -39,7 +39,7 @@ export function checkNumber(value: number, type: NumberType, keywords: NumberKey
   }
 }
 
-function checkFactor(value: number, factor: number, report: Report): void {
+function checkFactor(value: number, factor: number, report: ValidationReport): void {
   if (factor <= 0) report.badFactor(factor);
   else if (!isMultiple(value, factor)) report.invalid(value, `should be a multiple of ${limitText(factor, value)}`);
 }
@@ -55,7 +55,7 @@ export type NumberKeywords = Pick<
   'multipleOf' | 'minimum' | 'exclusiveMinimum' | 'maximum' | 'exclusiveMaximum'
 >;
 
-function checkRange(what: string, value: number, type: NumberType, report: Report): boolean {
+function checkRange(what: string, value: number, type: NumberType, report: ValidationReport): boolean {
   if (fits(value, type)) return true;
   const form = type.format ? `with format ${type.format}` : '(default format)';
   report.general((name) => `${what} value must be of type ${type.typeText} ${form} in ${name}`);

@@ -30,6 +30,6 @@ function withBothTypes(schema: JsonSchema): JsonSchema {
   if (!schema['x-kubernetes-int-or-string']) return schema;
   const { anyOf, allOf = [] } = schema;
   if (!anyOf) return { ...schema, anyOf: INT_OR_STRING };
-  const isSaid = [anyOf, allOf[0]?.anyOf].some((types) => types?.length === 2 && types.every(({ type }) => type));
-  return isSaid ? schema : { ...schema, allOf: [{ anyOf: INT_OR_STRING }, ...allOf] };
+  const isDeclared = [anyOf, allOf[0]?.anyOf].some((types) => types?.length === 2 && types.every(({ type }) => type));
+  return isDeclared ? schema : { ...schema, allOf: [{ anyOf: INT_OR_STRING }, ...allOf] };
 }

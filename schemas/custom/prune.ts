@@ -16,13 +16,13 @@ export interface Pruned {
 }
 
 /** `isResource` is true if the value has its own metadata, as whole objects do. */
-export function pruned(value: unknown, node: SchemaNode, isResource = node.isResource): Pruned {
-  const pruning = new Pruning(isResource);
-  const kept = pruning.value(value, node, node.keepsUnknown);
-  return { value: kept, unknown: pruning.unknown.sort() };
+export function prune(value: unknown, node: SchemaNode, isResource = node.isResource): Pruned {
+  const pruner = new Pruner(isResource);
+  const kept = pruner.value(value, node, node.keepsUnknown);
+  return { value: kept, unknown: pruner.unknown.sort() };
 }
 
-class Pruning {
+class Pruner {
   readonly unknown: string[] = [];
   readonly #path: (string | number)[] = [];
 

@@ -6,7 +6,7 @@ import type { FieldError } from '../errors.js';
 import { invalid, required } from '../meta/field-errors.js';
 import { validateObjectMeta } from '../meta/metadata-validation.js';
 import { dns1035Label, pathSegment } from '../meta/names.js';
-import { structureOf } from '../openapi/structural.js';
+import { normalizeObject } from '../openapi/structural.js';
 import { isJsonObject, type JsonObject, ObjectDraft } from '../patch/json-value.js';
 import { HAS_RESOURCES } from './schema-marks.js';
 import type { SchemaNode } from './schema-node.js';
@@ -20,34 +20,34 @@ export class MalformedMetadataError extends Error {}
  * Normalizes metadata as a round trip through Go's ObjectMeta would, and adds the paths of unknown fields to `unknown`.
  * Throws MalformedMetadataError.
  */
-export function knownMetadata(metadata: unknown, path: string, unknown: string[]): unknown {
-  const { object, unknown: found, error } = structureOf(metadata ?? {}, OBJECT_META, 'Strict');
+export function normalizeMetadata(metadata: unknown, path: string, unknown: string[]): unknown {
+  const { object, unknown: found, error } = normalizeObject(metadata ?? {}, OBJECT_META, 'Strict');
   if (error !== undefined) throw new MalformedMetadataError(error);
   for (const field of found) unknown.push(`${path}.${field}`);
   return object;
 }
 
 /** Normalizes the metadata of all embedded resources, sharing unchanged subtrees. Throws MalformedMetadataError. */
-export function withKnownMetadata(value: unknown, node: SchemaNode, path: string, unknown: string[]): unknown {
+export function normalizeEmbeddedMetadata(value: unknown, node: SchemaNode, path: string, unknown: string[]): unknown {
   if (!(node.has & HAS_RESOURCES)) return value;
   if (Array.isArray(value)) {
     const { items } = node;
     if (!items) return value;
-    const next = value.map((item, at) => withKnownMetadata(item, items, `${path}[${at}]`, unknown));
+    const next = value.map((item, at) => normalizeEmbeddedMetadata(item, items, `${path}[${at}]`, unknown));
     return next.some((item, at) => item !== value[at]) ? next : value;
   }
-  return isJsonObject(value) ? fieldsWithKnownMetadata(value, node, path, unknown) : value;
+  return isJsonObject(value) ? normalizeFields(value, node, path, unknown) : value;
 }
 
-function fieldsWithKnownMetadata(object: JsonObject, node: SchemaNode, path: string, unknown: string[]): JsonObject {
+function normalizeFields(object: JsonObject, node: SchemaNode, path: string, unknown: string[]): JsonObject {
   const draft = new ObjectDraft(object);
   for (const name of Object.keys(object)) {
     const at = node.pathOf(name, path);
     if (node.isResource && (name === 'apiVersion' || name === 'kind')) requireText(object[name], at);
-    else if (node.isResource && name === 'metadata') draft.set(name, knownMetadataAt(object[name], at, unknown));
+    else if (node.isResource && name === 'metadata') draft.set(name, normalizeMetadataAt(object[name], at, unknown));
     else {
       const child = node.schemaOf(name);
-      if (child) draft.set(name, withKnownMetadata(object[name], child, at, unknown));
+      if (child) draft.set(name, normalizeEmbeddedMetadata(object[name], child, at, unknown));
     }
   }
   return draft.current;
@@ -57,9 +57,9 @@ function requireText(value: unknown, path: string): void {
   if (typeof value !== 'string') throw malformed(path, value, 'must be a string');
 }
 
-function knownMetadataAt(value: unknown, path: string, unknown: string[]): unknown {
+function normalizeMetadataAt(value: unknown, path: string, unknown: string[]): unknown {
   try {
-    return knownMetadata(value, path, unknown);
+    return normalizeMetadata(value, path, unknown);
   } catch (error) {
     throw error instanceof MalformedMetadataError ? malformed(path, value, error.message) : error;
   }
@@ -70,17 +70,17 @@ function malformed(path: string, value: unknown, why: string): MalformedMetadata
 }
 
 /** Validates the metadata of all resources embedded in the value. */
-export function resourceErrors(errors: FieldError[], value: unknown, node: SchemaNode, path: string): void {
+export function checkEmbeddedResources(errors: FieldError[], value: unknown, node: SchemaNode, path: string): void {
   if (!(node.has & HAS_RESOURCES)) return;
   if (Array.isArray(value)) {
     const { items } = node;
-    if (items) for (const [at, item] of value.entries()) resourceErrors(errors, item, items, `${path}[${at}]`);
+    if (items) for (const [at, item] of value.entries()) checkEmbeddedResources(errors, item, items, `${path}[${at}]`);
   } else if (isJsonObject(value)) {
     if (node.isResource) checkResource(errors, value, path);
     for (const name in value) {
       const child = node.schemaOf(name);
       if (!child) continue;
-      resourceErrors(errors, value[name], child, node.pathOf(name, path));
+      checkEmbeddedResources(errors, value[name], child, node.pathOf(name, path));
     }
   }
 }

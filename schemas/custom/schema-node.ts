@@ -67,7 +67,7 @@ export class SchemaNode implements ValueSchema {
     const defaulted = [...(this.properties ?? [])].filter(([, node]) => node.default !== undefined);
     this.defaulted = defaulted.length > 0 ? defaulted : undefined;
     this.has = this.#marks();
-    this.default = schema.default === undefined ? undefined : frozen(withDefaults(schema.default, this));
+    this.default = schema.default === undefined ? undefined : deepFreeze(withDefaults(schema.default, this));
   }
 
   /** The schema by which a key's value is pruned, defaulted and validated; undefined if there is none. */
@@ -128,8 +128,8 @@ function junctionsOf({ anyOf = [], oneOf = [], allOf = [], not }: JsonSchema): J
 }
 
 /** Deep-freezes a default, because all objects share it. */
-function frozen<T>(value: T): T {
+function deepFreeze<T>(value: T): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
-  for (const inner of Object.values(value)) frozen(inner);
+  for (const inner of Object.values(value)) deepFreeze(inner);
   return Object.freeze(value);
 }

@@ -14,7 +14,7 @@ const pending = {
 } as const;
 
 /** Adds the cleanup finalizer and the Terminating condition. `now` is an RFC 3339 timestamp. */
-export function doomedDefinition(definition: KubeObject, now: string): KubeObject {
+export function markDefinitionTerminating(definition: KubeObject, now: string): KubeObject {
   const { metadata, status } = definition;
   const others = (metadata.finalizers ?? []).filter((name) => name !== customResourceCleanup);
   return {

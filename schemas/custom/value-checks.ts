@@ -3,7 +3,7 @@ import { Pattern } from '../cel/regex/pattern.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { JsonSchema } from './definition.js';
 import { type FormatRule, formatRuleOf } from '../formats/formats.js';
-import type { Report } from './report.js';
+import type { ValidationReport } from './validation-report.js';
 
 const KEYWORDS = [
   'enum',
@@ -43,7 +43,7 @@ export class ValueChecks {
   }
 
   /** Kubernetes reports the first violation of length or pattern, and additionally the format. */
-  text(text: string, report: Report): void {
+  text(text: string, report: ValidationReport): void {
     const { minLength = 0, maxLength = Number.POSITIVE_INFINITY, pattern } = this.keywords;
     if (isLonger(text, maxLength)) report.tooLong(maxLength);
     else if (minLength > 0 && !isLonger(text, minLength - 1)) {
@@ -57,7 +57,7 @@ export class ValueChecks {
     if (!this.#isRight(text)) report.wrongType(this.format, text);
   }
 
-  list(list: readonly unknown[], report: Report): void {
+  list(list: readonly unknown[], report: ValidationReport): void {
     const { minItems = 0, maxItems = Number.POSITIVE_INFINITY, uniqueItems } = this.keywords;
     if (list.length < minItems) report.invalid(list.length, `should have at least ${minItems} items`);
     if (list.length > maxItems) report.tooMany(list.length, maxItems);
@@ -66,14 +66,14 @@ export class ValueChecks {
     }
   }
 
-  object(count: number, report: Report): void {
+  object(count: number, report: ValidationReport): void {
     const { minProperties = 0, maxProperties = Number.POSITIVE_INFINITY } = this.keywords;
     if (count < minProperties) report.invalid(count, `should have at least ${minProperties} properties`);
     if (count > maxProperties) report.tooMany(count, maxProperties);
   }
 
   /** Null never matches, even if the enum lists it. */
-  enum(value: unknown, report: Report): void {
+  enum(value: unknown, report: ValidationReport): void {
     const { enum: values } = this.keywords;
     if (!values?.length || (value !== null && values.some((one) => deepEqual(one, value)))) return;
     report.notSupported(value, values);

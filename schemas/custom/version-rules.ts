@@ -3,7 +3,7 @@ import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { duplicate, invalid, required, tooMany } from '../meta/field-errors.js';
 import type { DefinitionVersion, JsonSchema, PrinterColumn } from './definition.js';
-import { referredField } from './field-reference.js';
+import { resolveFieldReference } from './field-reference.js';
 
 const COLUMN_TYPES: readonly string[] = ['boolean', 'date', 'integer', 'number', 'string'];
 const COLUMN_FORMATS: readonly string[] = [
@@ -67,7 +67,7 @@ export function checkSelectableFields(
   const known = new Set<string>();
   for (const [i, { jsonPath }] of fields.entries()) {
     const at = path.index(i).child('jsonPath');
-    const field = jsonPath ? referredField(jsonPath, schema) : undefined;
+    const field = jsonPath ? resolveFieldReference(jsonPath, schema) : undefined;
     if (!field) errors.push(required(at));
     else if (typeof field === 'string') errors.push(invalid(at, jsonPath, `is an invalid path: ${field}`));
     else {

@@ -23,7 +23,7 @@ export const unknownFields = (unknown: readonly string[]): string[] =>
   unknown.length ? unknown.map((path) => `unknown field ${JSON.stringify(path)}`) : none;
 
 /** Lists a body's unknown and duplicate fields, in Kubernetes' order. */
-export function problemsWith(
+export function listFieldProblems(
   duplicates: readonly string[],
   unknown: readonly string[],
   format: BodyFormat,
@@ -31,12 +31,12 @@ export function problemsWith(
 ): string[] {
   // Kubernetes' decoder for custom resources does not know which fields are unknown.
   return type.custom
-    ? [...format.repeated(duplicates, none), ...unknownFields(unknown)]
-    : [...unknownFields(unknown), ...format.repeated(duplicates, unknown)];
+    ? [...format.describeDuplicates(duplicates, none), ...unknownFields(unknown)]
+    : [...unknownFields(unknown), ...format.describeDuplicates(duplicates, unknown)];
 }
 
 /** Turns problems into warnings according to `mode`. In `Strict` mode, throws BadRequestError instead. */
-export function underValidation(
+export function applyFieldValidation(
   object: any,
   type: BodyType,
   mode: FieldValidation,

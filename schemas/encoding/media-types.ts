@@ -17,12 +17,12 @@ export interface BodyFormat {
   /** Throws BadRequestError if the bytes do not encode an object. */
   readonly read: (bytes: Uint8Array, type: BodyType) => BodyValue;
   /** Returns the field validation messages for duplicate keys. Duplicates inside the `unknown` paths are ignored. */
-  readonly repeated: (duplicates: readonly string[], unknown: readonly string[]) => string[];
+  readonly describeDuplicates: (duplicates: readonly string[], unknown: readonly string[]) => string[];
 }
 
 export const json: BodyFormat = {
   read: (bytes, type) => readText(bytes, type, parseJson),
-  repeated: (duplicates, unknown) =>
+  describeDuplicates: (duplicates, unknown) =>
     duplicates
       .filter((path) => !unknown.some((field) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`)))
       .map((path) => `duplicate field ${JSON.stringify(path)}`),
@@ -30,12 +30,12 @@ export const json: BodyFormat = {
 
 const yaml: BodyFormat = {
   read: (bytes, type) => readText(bytes, type, parseYaml),
-  repeated: (duplicates) =>
+  describeDuplicates: (duplicates) =>
     duplicates.length ? [`yaml: unmarshal errors:\n${duplicates.map((text) => `  ${text}`).join('\n')}`] : [],
 };
 
 /** Protobuf fields are numbered, so none is ever reported as unknown or duplicate. */
-const protobuf: BodyFormat = { read: readProtobuf, repeated: () => [] };
+const protobuf: BodyFormat = { read: readProtobuf, describeDuplicates: () => [] };
 
 const PROTOBUF = 'application/vnd.kubernetes.protobuf';
 const TEXT_TYPES = ['application/json', 'application/yaml'];

@@ -1,5 +1,5 @@
 /** Parses JSON without losing what JSON.parse loses: duplicate keys and the digits of long numbers. */
-import { isWhole, quotedIn } from '../json/json-losses.js';
+import { isLossless, countStrings } from '../json/json-losses.js';
 import { type ParsedText, parseSlowly } from '../json/slow-json.js';
 import { bufferOf } from '../meta/buffer-of.js';
 
@@ -10,7 +10,7 @@ export function parseJson(bytes: Uint8Array): ParsedText {
   const text = textOf(bytes);
   try {
     const value: unknown = JSON.parse(text);
-    if (isWhole(quotedIn(value), bytes)) return { value, duplicates: none };
+    if (isLossless(countStrings(value), bytes)) return { value, duplicates: none };
   } catch {
     // Malformed or too deeply nested. The slow parser produces the error message.
   }
@@ -20,7 +20,7 @@ export function parseJson(bytes: Uint8Array): ParsedText {
 /**
  * Returns the result of JSON.parse, which the caller must confirm with `isLossless`, or undefined for malformed JSON.
  */
-export function parseHastily(bytes: Uint8Array): unknown {
+export function parseFast(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(textOf(bytes));
   } catch {

@@ -7,7 +7,7 @@ import { cannotBeHandled } from './body-errors.js';
 import type { BodyType } from './body-type.js';
 
 /** Whether the value is an object that already has the expected apiVersion and kind. */
-export function isNamedAs(value: unknown, { group = '', version = '', kind }: BodyType): boolean {
+export function hasTypeMeta(value: unknown, { group = '', version = '', kind }: BodyType): boolean {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const { apiVersion: givenVersion, kind: givenKind } = value as JsonObject;
   if (kind === undefined) return typeof givenVersion === 'string' && typeof givenKind === 'string';

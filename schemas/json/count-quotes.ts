@@ -10,7 +10,7 @@ const blockBytes = 16;
 const pages = Math.ceil((api.requestBytesMax + blockBytes) / pageBytes);
 
 /** Counts the unescaped quotes in JSON, which delimit keys and strings. The result is meaningless for invalid JSON. */
-export function quotesIn(bytes: Uint8Array): number {
+export function countQuotes(bytes: Uint8Array): number {
   counter ??= startCounter();
   const { memory, count } = counter;
   if (bytes.length + blockBytes > memory.length) return countSlowly(bytes);

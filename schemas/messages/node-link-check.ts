@@ -4,7 +4,7 @@
  * unvalidated data may reach code that trusts it.
  */
 import { BadRequestError } from '../errors.js';
-import { structureOf } from '../openapi/structural.js';
+import { normalizeObject } from '../openapi/structural.js';
 import type { NodeUpProtocol } from './node-link.js';
 import type { UsageSample } from './node-usage.js';
 
@@ -109,7 +109,7 @@ const typed =
 function structured(value: unknown, schema: string): { object?: unknown; error?: string } {
   try {
     if (!isPlain(value)) return { error: 'it contains a non-JSON value' };
-    return structureOf(value, schema, 'Ignore');
+    return normalizeObject(value, schema, 'Ignore');
   } catch (error) {
     return { error: (error as Error).message };
   }

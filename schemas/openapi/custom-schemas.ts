@@ -4,7 +4,7 @@
  */
 import type { KindDefinition } from '../kinds/kind.js';
 import { type Dialect, type Json, refTo, type SharedDescriptions } from './paths/document-schemas.js';
-import { loadArtefact } from './load.js';
+import { loadArtifact } from './load.js';
 
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const conventions = 'https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md';
@@ -13,7 +13,7 @@ let shared: SharedDescriptions | undefined;
 
 /** The same descriptions that built-in kinds use. */
 function descriptions(): SharedDescriptions {
-  shared ??= JSON.parse(loadArtefact('shared-descriptions.json').toString()) as SharedDescriptions;
+  shared ??= JSON.parse(loadArtifact('shared-descriptions.json').toString()) as SharedDescriptions;
   return shared;
 }
 
@@ -60,21 +60,24 @@ function objectSchema({ custom }: KindDefinition, dialect: Dialect): Json {
   const { openApi } = custom!;
   const isOpen = openApi['x-kubernetes-preserve-unknown-fields'] === true || !openApi['properties'];
   if (dialect === 2 && isOpen) return { type: 'object' };
-  const schema = told(openApi, dialect);
+  const schema = toPublishedSchema(openApi, dialect);
   const properties = { ...(schema['properties'] as Json | undefined), ...typeMeta(), metadata: objectMetaRef(dialect) };
   return { ...schema, properties };
 }
 
 /** Recursion is bounded, because CRD validation limits the depth of schemas. */
-function told(schema: Json, dialect: Dialect): Json {
-  const shown = dialect === 2 ? withoutUnsayable(schema) : { ...schema };
+function toPublishedSchema(schema: Json, dialect: Dialect): Json {
+  const shown = dialect === 2 ? toSwaggerSchema(schema) : { ...schema };
   const { properties, items, additionalProperties: additional } = shown;
   if (properties)
     shown['properties'] = Object.fromEntries(
-      Object.entries(properties as Record<string, Json>).map(([name, inner]) => [name, told(inner, dialect)]),
+      Object.entries(properties as Record<string, Json>).map(([name, inner]) => [
+        name,
+        toPublishedSchema(inner, dialect),
+      ]),
     );
-  if (items) shown['items'] = told(items as Json, dialect);
-  if (typeof additional === 'object') shown['additionalProperties'] = told(additional as Json, dialect);
+  if (items) shown['items'] = toPublishedSchema(items as Json, dialect);
+  if (typeof additional === 'object') shown['additionalProperties'] = toPublishedSchema(additional as Json, dialect);
   const isOpen = dialect === 2 && shown['x-kubernetes-preserve-unknown-fields'] === true;
   if (shown['x-kubernetes-embedded-resource'] !== true || isOpen) return shown;
   const required = [...new Set([...((shown['required'] as string[] | undefined) ?? []), 'kind', 'apiVersion'])];
@@ -86,7 +89,7 @@ function told(schema: Json, dialect: Dialect): Json {
 }
 
 /** In Swagger 2.0, a nullable value or one with unknown fields must be untyped, or kubectl would reject it. */
-function withoutUnsayable({ allOf: _a, oneOf: _b, anyOf: _c, not: _d, nullable, ...schema }: Json): Json {
+function toSwaggerSchema({ allOf: _a, oneOf: _b, anyOf: _c, not: _d, nullable, ...schema }: Json): Json {
   const isOpen = schema['x-kubernetes-preserve-unknown-fields'] === true;
   if (nullable || isOpen) {
     delete schema['items'];

@@ -1,7 +1,7 @@
 /**
  * Serves the OpenAPI documents of built-in types. They are read from the build output on each request and not cached.
  */
-import { loadArtefact } from './load.js';
+import { loadArtifact } from './load.js';
 
 /** Written by the build. Keyed by path: `v2`, `v2.protobuf`, `api/v1`, `apis/apps/v1`. */
 export type DocumentList = Record<string, { file: string; hash: string; size: number }>;
@@ -16,7 +16,7 @@ export interface OpenApiDocument {
 }
 
 let list: DocumentList | undefined;
-const documents = (): DocumentList => (list ??= JSON.parse(loadArtefact('documents.json').toString()) as DocumentList);
+const documents = (): DocumentList => (list ??= JSON.parse(loadArtifact('documents.json').toString()) as DocumentList);
 
 /** The response to `GET /openapi/v3`. A document requested with its `hash` may be cached forever. */
 export function openApiIndex(): { paths: Record<string, { serverRelativeURL: string }> } {
@@ -37,5 +37,5 @@ export function isV2(path: string): boolean {
  */
 export function openApiDocument(path: string): OpenApiDocument | undefined {
   const known = Object.hasOwn(documents(), path) ? documents()[path] : undefined;
-  return known && { gzipped: loadArtefact(known.file), hash: known.hash, size: known.size };
+  return known && { gzipped: loadArtifact(known.file), hash: known.hash, size: known.size };
 }

@@ -5,19 +5,19 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-let folder = join(fileURLToPath(new URL('.', import.meta.url)), 'generated');
+let directory = join(fileURLToPath(new URL('.', import.meta.url)), 'generated');
 
 /** Overrides the default directory, `generated/` next to this module. Call it before anything is loaded. */
-export function setGeneratedFolder(path: string): void {
-  folder = path;
+export function setGeneratedDirectory(path: string): void {
+  directory = path;
 }
 
 /** Throws an error with the fix if the build step has not run. */
-export function loadArtefact(name: string): Buffer {
+export function loadArtifact(name: string): Buffer {
   try {
-    return readFileSync(join(folder, name));
+    return readFileSync(join(directory, name));
   } catch (error) {
-    throw new Error(`failed to read ${join(folder, name)}: run "npm run build" to generate it`, {
+    throw new Error(`failed to read ${join(directory, name)}: run "npm run build" to generate it`, {
       cause: error,
     });
   }

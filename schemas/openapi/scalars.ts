@@ -79,14 +79,14 @@ function checkQuantity(value: unknown): unknown {
   const known = quantities.get(text);
   if (known !== undefined) return known;
   const canonical = canonicalQuantity(trimSpace(text));
-  if (canonical === undefined) return wrongValue(whyNoQuantity(trimSpace(text)));
+  if (canonical === undefined) return wrongValue(quantityError(trimSpace(text)));
   if (quantities.size >= quantityCacheMax) quantities.clear();
   if (text.length < 64) quantities.set(text, canonical);
   return canonical;
 }
 
 /** Go's parser checks the overall form first, then the suffix, then the digits. */
-function whyNoQuantity(text: string): string {
+function quantityError(text: string): string {
   const parts = /^[+-]?(\d*\.?\d*)([eEinumkKMGTP]*[-+]?\d*)$/.exec(text);
   if (!text || !parts)
     return "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";

@@ -5,12 +5,12 @@
  */
 import type { FieldValidation } from '../messages/resource.js';
 import { ExactNumber } from '../json/exact-number.js';
-import { isExact, quotedIn } from '../json/json-losses.js';
+import { isExact, countStrings } from '../json/json-losses.js';
 import type { JsonObject } from '../patch/json-value.js';
 import { type FieldPlan, planOf, type TypePlan } from './type-plan.js';
-import { foundUnknown, MapKey, StructureError, startWalk, walk, wrongType } from './walk.js';
+import { recordUnknownField, MapKey, StructureError, startWalk, walk, wrongType } from './walk.js';
 
-export interface Structure {
+export interface NormalizedObject {
   /** The input itself if it was already normalized, otherwise a copy that shares unchanged subtrees. */
   object: unknown;
   /**
@@ -32,20 +32,25 @@ export interface Structure {
 const none: string[] = [];
 
 /** Does not mutate its input, and is idempotent. Throws if the type is not in the table. */
-export function structureOf(object: unknown, schema: string, mode: FieldValidation): Structure {
+export function normalizeObject(object: unknown, schema: string, mode: FieldValidation): NormalizedObject {
   const plan = planOf(schema);
   startWalk(mode !== 'Ignore');
   try {
     const checked = checkObject(object, plan);
     return { object: checked, unknown: walk.unknown ?? none, quoted: walk.quoted };
   } catch (error) {
-    if (error instanceof StructureError) return refused(object, error.message);
-    if (error instanceof RangeError) return refused(object, 'exceeded max depth'); // Some types are recursive.
+    if (error instanceof StructureError) return rejected(object, error.message);
+    if (error instanceof RangeError) return rejected(object, 'exceeded max depth'); // Some types are recursive.
     throw error;
   }
 }
 
-const refused = (object: unknown, error: string): Structure => ({ object, unknown: none, quoted: Number.NaN, error });
+const rejected = (object: unknown, error: string): NormalizedObject => ({
+  object,
+  unknown: none,
+  quoted: Number.NaN,
+  error,
+});
 
 const JSON_SCHEMA = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps';
 
@@ -70,8 +75,8 @@ function checkObject(value: unknown, plan: TypePlan): unknown {
     const before = object[name];
     let after: unknown;
     if (field === undefined) {
-      foundUnknown(name);
-      walk.quoted += quotedIn(before);
+      recordUnknownField(name);
+      walk.quoted += countStrings(before);
     } else if (typeof before === 'string' && field.isText) {
       quoted++;
       if (before !== '' || !field.dropZero) after = before;
@@ -124,7 +129,7 @@ function checkItem(value: unknown, field: FieldPlan): unknown {
   const { type } = field;
   if (type === 'object') return checkObject(value, field.typePlan);
   if (type === 'any' || (type === 'jsonSchema' && Array.isArray(value))) {
-    walk.quoted += quotedIn(value);
+    walk.quoted += countStrings(value);
     return value;
   }
   if (type === 'jsonSchema' && isObject(value)) return checkObject(value, planOf(JSON_SCHEMA));

@@ -2,7 +2,7 @@
  * The type table: the fields of every API type, as written by the build step (generate.ts). It is loaded on first use,
  * and has no descriptions.
  */
-import { loadArtefact } from './load.js';
+import { loadArtifact } from './load.js';
 
 /**
  * `any` is arbitrary JSON. `quantity`, `intOrString`, `time` and `microTime` are Kubernetes' own scalars. `jsonSchema`
@@ -63,6 +63,6 @@ export function hasSibling(schema: string, kind: string): boolean {
 
 /** Returns undefined for an unknown definition name. */
 export function typeNamed(schema: string): TypeShape | undefined {
-  table ??= JSON.parse(loadArtefact('table.json').toString()) as TypeTable;
+  table ??= JSON.parse(loadArtifact('table.json').toString()) as TypeTable;
   return Object.hasOwn(table, schema) ? table[schema] : undefined;
 }

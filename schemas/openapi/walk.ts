@@ -37,7 +37,7 @@ export function startWalk(collect: boolean): void {
 }
 
 /** Records an unknown field of the current struct. The field's name replaces the last step of the path. */
-export function foundUnknown(name: string): void {
+export function recordUnknownField(name: string): void {
   if (!walk.unknown || walk.unknown.length >= unknownMax) return;
   const before = pathText(walk.depth - 1);
   walk.unknown.push(before ? `${before}.${name}` : name);

@@ -15,7 +15,7 @@ export type PatchType = Exclude<Patch['patchType'], 'apply'>;
 const MANAGERS = '/metadata/managedFields';
 
 /** Whether a patch could read or change `metadata.managedFields`. If not, the object is patched without that field. */
-export function mentionsManagers({ patchType, patch }: Pick<Patch, 'patchType' | 'patch'>): boolean {
+export function touchesManagedFields({ patchType, patch }: Pick<Patch, 'patchType' | 'patch'>): boolean {
   if (!Array.isArray(patch)) return valueAt(valueAt(patch, 'metadata'), 'managedFields') !== undefined;
   const mentions = (path: unknown) =>
     typeof path === 'string' && (path.startsWith(MANAGERS) || path === '/metadata' || path === '');

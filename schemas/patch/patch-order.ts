@@ -27,22 +27,26 @@ export function inServerOrder(
   serverOrder: readonly unknown[],
   keyOf: (item: unknown) => unknown = identity,
 ): unknown[] {
-  const told = positions(patchOrder, keyOf);
+  const patchPositions = positions(patchOrder, keyOf);
   const server = positions(serverOrder, keyOf);
   const named = sortedBy(
-    items.filter((item) => told.has(keyOf(item))),
-    told,
+    items.filter((item) => patchPositions.has(keyOf(item))),
+    patchPositions,
     keyOf,
   );
   const others = sortedBy(
-    items.filter((item) => !told.has(keyOf(item))),
+    items.filter((item) => !patchPositions.has(keyOf(item))),
     server,
     keyOf,
   );
-  return woven(others, named, (item) => server.get(keyOf(item)));
+  return interleave(others, named, (item) => server.get(keyOf(item)));
 }
 
-function woven(others: unknown[], named: unknown[], serverIndex: (item: unknown) => number | undefined): unknown[] {
+function interleave(
+  others: unknown[],
+  named: unknown[],
+  serverIndex: (item: unknown) => number | undefined,
+): unknown[] {
   const result: unknown[] = [];
   let i = 0;
   for (const item of named) {

@@ -201,9 +201,9 @@ function checkInOrder(
   if (order.length === 0) return;
   const items = patchList.filter((item) => directiveOf(item) !== 'delete');
   let at = 0;
-  for (let place = 0; at < items.length && place < order.length; ) {
+  for (let position = 0; at < items.length && position < order.length; ) {
     if (directiveOf(items[at]) !== undefined) at++;
-    else if (keyOf(items[at]) === keyOf(order[place++])) at++;
+    else if (keyOf(items[at]) === keyOf(order[position++])) at++;
   }
   if (at < items.length) throw new StrategicPatchError("The order in patch list doesn't match $setElementOrder list");
 }
@@ -230,14 +230,17 @@ function orderedList(original: List, patchList: List, order: readonly unknown[],
     return inServerOrder(added, order, [], keyOf);
   }
   const merged = patchList ? mergeList(original, patchList, field) : original;
-  return sharedList(original, inServerOrder(merged, order, placesAfter(original, patchList ?? [], keyOf), keyOf));
+  return sharedList(
+    original,
+    inServerOrder(merged, order, serverOrderAfterMerge(original, patchList ?? [], keyOf), keyOf),
+  );
 }
 
 /**
  * The server-side order after merging. New items take the slots of deleted ones, a side effect of Kubernetes'
  * implementation.
  */
-function placesAfter(
+function serverOrderAfterMerge(
   original: readonly unknown[],
   patch: readonly unknown[],
   keyOf: (item: unknown) => unknown,

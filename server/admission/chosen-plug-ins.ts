@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { impliedPlugIns, plugInChoice, plugInNames } from '../../admission/optional-plug-ins.js';
 import type { PlugInChoice } from '../../admission/plug-in-choice.js';
-import { admissionConfiguration } from '../../admission/configuration/admission-configuration.js';
+import { parseAdmissionConfiguration } from '../../admission/configuration/admission-configuration.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { AdmissionFlags } from './admission-flags.js';
 import { reviewsBy } from '../webhooks/posted-reviews.js';
@@ -23,7 +23,7 @@ const read = (file: string): unknown => readSettings(readFileSync(file));
 
 /** Returns each plugin's configuration by plugin name. Paths are relative to the directory of `file`. */
 function configurationsIn(file: string): ReadonlyMap<string, unknown> {
-  const all = admissionConfiguration(read(file)).map(({ name, path: other, configuration }) => {
+  const all = parseAdmissionConfiguration(read(file)).map(({ name, path: other, configuration }) => {
     const document = configuration ?? (other ? read(path.resolve(path.dirname(file), other)) : undefined);
     return [name, document] as const;
   });

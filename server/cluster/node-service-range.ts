@@ -8,7 +8,7 @@ import type { UpLink } from '../../node-agent/node/up-link.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 import { StatusError } from '../../schemas/errors.js';
-import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
 import { type MachineParts, whyNotRegistered } from '../node/machine.js';
 import { keepServiceRange, serviceRangeIn } from '../node/machine-network.js';
@@ -27,7 +27,7 @@ export async function nodeServiceRange(link: Link, connected: Promise<unknown>, 
   const { dataFolder } = parts;
   const kept = serviceRangeIn(dataFolder);
   if (kept !== undefined) return kept;
-  if (existsSync(path.join(dataFolder, 'agent.json'))) return USUAL_SERVICE_RANGE;
+  if (existsSync(path.join(dataFolder, 'agent.json'))) return DEFAULT_SERVICE_RANGE;
   await connected;
   const range = await untilAnswered(link, parts);
   keepServiceRange(dataFolder, range);
@@ -69,7 +69,7 @@ async function askedOnce(link: Link): Promise<string> {
   try {
     return await link.ask('serviceRange', {});
   } catch (error) {
-    if (error instanceof StatusError && error.code === 400) return USUAL_SERVICE_RANGE;
+    if (error instanceof StatusError && error.code === 400) return DEFAULT_SERVICE_RANGE;
     throw error;
   }
 }

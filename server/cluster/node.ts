@@ -3,7 +3,7 @@
  * connections.
  */
 import { UpLink } from '../../node-agent/node/up-link.js';
-import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { chooseMachine, type MachineChoice } from '../node/choose-machine.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { NodeRegistrationFlags } from '../flags/node-registration-flags.js';
@@ -50,7 +50,7 @@ export function node(options: NodeOptions): Promise<void> {
     await soonOrLater(arriving, life);
     // Simulated pods make no connections, so simulated nodes do not wait for the Service CIDR.
     const link = machineOptions.runtime === 'docker' ? new UpLink(late, name, life.random) : undefined;
-    const serviceRange = link ? await nodeServiceRange(link, arriving, life) : USUAL_SERVICE_RANGE;
+    const serviceRange = link ? await nodeServiceRange(link, arriving, life) : DEFAULT_SERVICE_RANGE;
     const machine = await startMachine(machineOptions, {
       ...life,
       bus: late,

@@ -1,7 +1,7 @@
 /** Picks a Service CIDR for a new cluster that does not overlap any of this machine's networks. */
 import { machineRoutes, networkInTheWay, ownNetworks } from '../../node-agent/network/machine-routes.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
-import { freeServiceRange, USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import { freeServiceRange, DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import type { FoundingParts } from './service-ranges.js';
 
 /**
@@ -11,7 +11,7 @@ import type { FoundingParts } from './service-ranges.js';
 export async function chooseServiceRange({ asked, pods, progress }: Omit<FoundingParts, 'store'>): Promise<string> {
   const routes = await machineRoutes();
   const free = freeServiceRange([...ownNetworks(routes).map(({ range }) => range), ...(pods ? [pods] : [])]);
-  const wanted = asked ?? USUAL_SERVICE_RANGE;
+  const wanted = asked ?? DEFAULT_SERVICE_RANGE;
   const other = networkInTheWay(parseIpRange(wanted)!, routes);
   if (asked !== undefined && other)
     throw new Error(
@@ -19,5 +19,5 @@ export async function chooseServiceRange({ asked, pods, progress }: Omit<Foundin
     );
   if (free && other)
     progress.say(`Using Service CIDR ${free}, because the default overlaps a network of this machine (${other}).`);
-  return asked ?? free ?? USUAL_SERVICE_RANGE;
+  return asked ?? free ?? DEFAULT_SERVICE_RANGE;
 }

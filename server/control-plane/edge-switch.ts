@@ -3,12 +3,16 @@
  * an upgraded cluster waits until its administrator opts in.
  */
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
-import { EDGE_RECORD, type EdgeSwitch, edgeSwitchIn } from '../../networking/proxy/edge-record.js';
+import {
+  INGRESS_PROXY_RECORD,
+  type IngressProxySetting,
+  readIngressProxySetting,
+} from '../../networking/proxy/ingress-proxy-setting.js';
 import { shownNames } from './policy-switch.js';
 import type { Progress } from '../process/progress.js';
 
 export interface EdgeFlag {
-  readonly edge?: EdgeSwitch;
+  readonly edge?: IngressProxySetting;
 }
 
 /** A cluster that has no CA yet is new. */
@@ -18,14 +22,14 @@ export const isFounded = async (store: Pick<SnapshotStore, 'getRecord'>): Promis
 /** Call this before the CA is created. `asked` is the value of `--edge`. */
 export async function keepEdgeSwitch(
   store: Pick<SnapshotStore, 'getRecord' | 'putRecord'>,
-  asked: EdgeSwitch | undefined,
+  asked: IngressProxySetting | undefined,
 ): Promise<void> {
   const edge = asked ?? ((await isFounded(store)) ? undefined : 'on');
-  if (edge) await store.putRecord(EDGE_RECORD, Buffer.from(edge));
+  if (edge) await store.putRecord(INGRESS_PROXY_RECORD, Buffer.from(edge));
 }
 
 export const edgeIsOff = async (store: Pick<SnapshotStore, 'getRecord'>): Promise<boolean> =>
-  (await edgeSwitchIn(store)) === 'off';
+  (await readIngressProxySetting(store)) === 'off';
 
 /** Warns if the cluster has Ingresses but `--edge` was never set. `stored` returns their keys. */
 export async function tellOfStoredIngresses(
@@ -33,7 +37,7 @@ export async function tellOfStoredIngresses(
   stored: () => Promise<readonly string[]>,
   progress: Pick<Progress, 'say'>,
 ): Promise<void> {
-  if (await edgeSwitchIn(store)) return;
+  if (await readIngressProxySetting(store)) return;
   const names = await stored();
   if (names.length === 0) return;
   progress.say(

@@ -9,8 +9,8 @@ import type { ServiceCidr } from '../../schemas/kinds/networking/service-cidr.js
 import {
   DEFAULT_SERVICE_CIDR,
   type ServiceRanges,
-  serviceRangesOf,
-  USUAL_SERVICE_RANGE,
+  parseServiceRanges,
+  DEFAULT_SERVICE_RANGE,
 } from '../../schemas/addresses/service-ranges.js';
 import { isFounded } from './edge-switch.js';
 import type { Progress } from '../process/progress.js';
@@ -23,7 +23,7 @@ const RECORD = 'cluster/service-range';
 
 /** Parses `--service-cidr`. Throws a one-line Error. */
 export function askedServiceRanges(flag: string | undefined): ServiceRanges | undefined {
-  const asked = flag === undefined ? undefined : serviceRangesOf(flag);
+  const asked = flag === undefined ? undefined : parseServiceRanges(flag);
   if (typeof asked === 'string') throw new Error(asked);
   return asked;
 }
@@ -53,7 +53,7 @@ export async function foundServiceRange({ store, ...parts }: FoundingParts): Pro
  */
 export async function keptServiceRange(store: Pick<SnapshotStore, 'getRecord'>, asked?: string): Promise<string> {
   const kept = await store.getRecord(RECORD);
-  const range = kept ? Buffer.from(kept).toString() : USUAL_SERVICE_RANGE;
+  const range = kept ? Buffer.from(kept).toString() : DEFAULT_SERVICE_RANGE;
   if (asked !== undefined && range !== asked) refuseOther(range);
   return range;
 }
@@ -80,6 +80,6 @@ async function storedRanges(caches: ResourceCaches): Promise<readonly string[]> 
   return stored?.spec.cidrs ?? [];
 }
 
-function refuseOther(range = USUAL_SERVICE_RANGE): never {
+function refuseOther(range = DEFAULT_SERVICE_RANGE): never {
   throw new Error(`--service-cidr cannot be changed: this cluster already uses ${range}`);
 }

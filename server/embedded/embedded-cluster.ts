@@ -15,7 +15,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { EdgeSwitch } from '../../networking/proxy/edge-record.js';
+import type { IngressProxySetting } from '../../networking/proxy/ingress-proxy-setting.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import { apiServiceOf, type ServiceRanges } from '../../schemas/addresses/service-ranges.js';
 import type { AccessFlags } from '../auth/access-options.js';
@@ -57,7 +57,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly authorizationMode?: AuthorizationMode | undefined;
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
-  readonly edge?: EdgeSwitch | undefined;
+  readonly edge?: IngressProxySetting | undefined;
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
   readonly serviceRanges?: ServiceRanges | undefined;

@@ -1,6 +1,6 @@
 /** Flags of the built-in load balancer, for every command that runs controllers. */
 import { type Command, Option } from 'commander';
-import { type BalancerSetting, balancerPoolOf } from '../../schemas/addresses/balancer-pool.js';
+import { type BalancerSetting, parseBalancerPool } from '../../schemas/addresses/balancer-pool.js';
 
 export interface BalancerPoolFlag {
   readonly loadBalancer?: 'on' | 'off' | undefined;
@@ -25,7 +25,7 @@ export function balancerPoolIn({ loadBalancer, loadBalancerPool }: BalancerPoolF
   if (loadBalancer === 'off' && loadBalancerPool !== undefined)
     throw new Error('--load-balancer-pool has no effect with --load-balancer off: remove one of the two flags');
   if (loadBalancer === 'off') return 'off';
-  const pool = loadBalancerPool === undefined ? undefined : balancerPoolOf(loadBalancerPool);
+  const pool = loadBalancerPool === undefined ? undefined : parseBalancerPool(loadBalancerPool);
   if (typeof pool === 'string') throw new Error(pool);
   return pool;
 }

@@ -1,6 +1,6 @@
 /** Pod CIDR flags, as in kube-controller-manager, for every command that runs controllers. */
 import type { Command } from 'commander';
-import { type PodRanges, podRangesOf } from '../../schemas/addresses/pod-ranges.js';
+import { type PodRanges, parsePodRanges } from '../../schemas/addresses/pod-ranges.js';
 
 export interface PodRangeFlags {
   readonly clusterCidr?: string;
@@ -15,7 +15,7 @@ export const withPodRangeFlags = (command: Command): Command =>
 /** Returns undefined for the default. Throws a one-line Error for invalid flags. */
 export function podRangesIn({ clusterCidr, nodeCidrMaskSize }: PodRangeFlags): PodRanges | undefined {
   if (clusterCidr === undefined && nodeCidrMaskSize === undefined) return undefined;
-  const ranges = podRangesOf(clusterCidr, nodeCidrMaskSize === undefined ? undefined : Number(nodeCidrMaskSize));
+  const ranges = parsePodRanges(clusterCidr, nodeCidrMaskSize === undefined ? undefined : Number(nodeCidrMaskSize));
   if (typeof ranges === 'string') throw new Error(ranges);
   return ranges;
 }

@@ -10,8 +10,8 @@ import type { ApiDoor } from '../../node-agent/network/machines/api-door.js';
 import type { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
 import type { Random } from '../../runtime/process/random.js';
-import type { ApiPlace } from '../../networking/services/fronts.js';
-import { networkSaid } from '../../networking/services/node-network-condition.js';
+import type { ApiRoute } from '../../networking/services/frontends.js';
+import { toNetworkCondition } from '../../networking/services/node-network-condition.js';
 import { policyAnnotation } from '../../networking/policies/enforcement.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
@@ -113,7 +113,7 @@ export async function startDocker(
     ...machineIds(),
     addresses,
     podsMax: Math.min(podsMaxOf(totalmem()), parts.isOneOfMany && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
-    network: () => networkSaid(network?.taken),
+    network: () => toNetworkCondition(network?.taken),
     edge: () => edge.said,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
@@ -217,7 +217,7 @@ async function apiEndOf(
   gateway: string,
   { serviceRange, openPodsApi, logger }: MachineParts,
   door: ApiDoor | undefined,
-): Promise<ApiPlace | undefined> {
+): Promise<ApiRoute | undefined> {
   const port = await (openPodsApi?.(gateway) ??
     door?.open(gateway).catch((error: Error) => {
       logger.warn(

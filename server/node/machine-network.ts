@@ -14,8 +14,8 @@ import { type ServiceDriver, usualDriver } from '../../node-agent/network/servic
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import type { NodePlace } from '../../networking/services/fronts.js';
-import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import type { NodeNetworkContext } from '../../networking/services/frontends.js';
+import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import type { Progress } from '../process/progress.js';
 
@@ -64,7 +64,7 @@ export interface MachineNetwork {
   follow(
     feeds: HeardFeeds,
     node: string,
-    placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodePlace>,
+    placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodeNetworkContext>,
   ): Promise<void>;
   /** Leaves interfaces and rules in place. */
   stop(): Promise<void>;
@@ -186,7 +186,7 @@ export async function removeNetworkOf(dataFolder: string, clusterId: string): Pr
   const kept = keptFile(dataFolder);
   if (kept?.pods === undefined || process.geteuid?.() !== 0) return;
   const { removeNetwork } = await import('../../node-agent/network/network-removal.js');
-  await removeNetwork(clusterId, { ...kept, pods: kept.pods, services: kept.services ?? USUAL_SERVICE_RANGE });
+  await removeNetwork(clusterId, { ...kept, pods: kept.pods, services: kept.services ?? DEFAULT_SERVICE_RANGE });
 }
 
 export const serviceRangeIn = (dataFolder: string): string | undefined => keptFile(dataFolder)?.services;

@@ -6,7 +6,7 @@ import type { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
 import { heardOnce } from '../../node-agent/feeds/heard-once.js';
 import { policyFeed, readPolicies } from '../../networking/policies/policy-feed.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
-import { portText } from '../../networking/services/fronts.js';
+import { portText } from '../../networking/services/frontends.js';
 import type { MachineParts } from './machine.js';
 import { shownNames } from '../control-plane/policy-switch.js';
 

@@ -1,11 +1,11 @@
 /** Builds Ingresses and Services in the form in which the ingress proxy receives them. */
 import { parse } from 'yaml';
 import { makeCertificate } from '../../gateway/access/certificate.js';
-import { tableOf } from '../../networking/proxy/edge-plan.js';
-import type { EdgeAction, EdgeTable } from '../../networking/proxy/edge-table.js';
-import { type EdgeRequest, routeOf } from '../../networking/proxy/find-route.js';
-import { ingressPlan } from '../../networking/ingress/ingress-plan.js';
-import { edgeSecret } from '../../networking/ingress/ingress-sources.js';
+import { buildRoutingTable } from '../../networking/proxy/routing-plan.js';
+import type { ProxyAction, RoutingTable } from '../../networking/proxy/routing-table.js';
+import { type RouteQuery, findRoute } from '../../networking/proxy/find-route.js';
+import { planIngresses } from '../../networking/ingress/ingress-plan.js';
+import { parseSecret } from '../../networking/ingress/ingress-sources.js';
 import { type IngressItem, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 
@@ -54,17 +54,17 @@ export interface EdgeWorld {
 }
 
 export function planOf({ ingresses, services = {}, secrets = {} }: EdgeWorld) {
-  return ingressPlan({
+  return planIngresses({
     ingresses: Object.entries(ingresses),
     classes: new Set(['troupe']),
     services: new Map(Object.entries(services)),
-    secrets: new Map(Object.entries(secrets).map(([key, data]) => [key, edgeSecret(data)])),
+    secrets: new Map(Object.entries(secrets).map(([key, data]) => [key, parseSecret(data)])),
     ports: { http: 80, https: 443 },
   });
 }
 
-export const edgeTable = (world: EdgeWorld): EdgeTable =>
-  tableOf(
+export const edgeTable = (world: EdgeWorld): RoutingTable =>
+  buildRoutingTable(
     planOf(world),
     new Map(Object.entries(world.services ?? {})),
     (service) => (world.ends ?? []).filter((one) => one.service === service),
@@ -72,12 +72,12 @@ export const edgeTable = (world: EdgeWorld): EdgeTable =>
   );
 
 /** Returns where a request is routed: a backend (`shop/web:80`), a status, or a redirect. */
-export function outcomeOf(table: EdgeTable, request: Partial<EdgeRequest>): string {
-  const route = routeOf(table, { port: 80, host: '', path: '/', ...request });
+export function outcomeOf(table: RoutingTable, request: Partial<RouteQuery>): string {
+  const route = findRoute(table, { port: 80, host: '', path: '/', ...request });
   return route ? outcomeText(table, route.action) : 'refused';
 }
 
-function outcomeText({ pools }: EdgeTable, action: EdgeAction): string {
+function outcomeText({ pools }: RoutingTable, action: ProxyAction): string {
   if (action.kind === 'answer') return `${action.status} ${action.reason}`;
   if (action.kind === 'redirect') return `${action.status} ${action.scheme}`;
   return action.targets

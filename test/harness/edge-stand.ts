@@ -13,7 +13,7 @@ import type { EdgePlace } from '../../node-agent/ingress-proxy/haproxy/compile-t
 import { EdgeDriver, type Served } from '../../node-agent/ingress-proxy/haproxy/edge-driver.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
-import type { EdgeCertificate, EdgeTable } from '../../networking/proxy/edge-table.js';
+import type { ProxyCertificate, RoutingTable } from '../../networking/proxy/routing-table.js';
 import { freePort } from './nats-server.js';
 
 export interface Asked {
@@ -49,7 +49,7 @@ const DAY_MS = 86_400_000;
 /** RFC 6455. */
 const WEB_SOCKET = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 
-export function certificateFor(name: string): EdgeCertificate {
+export function certificateFor(name: string): ProxyCertificate {
   const now = Date.now();
   const { certificatePem: chain, keyPem: key } = makeCertificate({
     commonName: name,
@@ -148,7 +148,7 @@ export class EdgeStand {
     return { address: '127.0.0.1', port: (server.address() as AddressInfo).port, server };
   }
 
-  serve(table: EdgeTable, driver = this.driver, more: Partial<EdgePlace> = {}): Promise<Served> {
+  serve(table: RoutingTable, driver = this.driver, more: Partial<EdgePlace> = {}): Promise<Served> {
     const place = {
       ...more,
       addresses: ['127.0.0.1'],

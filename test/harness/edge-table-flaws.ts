@@ -1,16 +1,16 @@
 /** Lists the defects of an ingress routing table. No user input may produce one. */
 import type {
-  EdgeAction,
-  EdgeHost,
-  EdgeListener,
-  EdgeName,
-  EdgeRule,
-  EdgeTable,
-  EdgeTarget,
-} from '../../networking/proxy/edge-table.js';
-import { isHostName, isLine, isToken } from '../../networking/proxy/edge-texts.js';
+  ProxyAction,
+  VirtualHost,
+  ProxyListener,
+  HostPattern,
+  ProxyRule,
+  RoutingTable,
+  WeightedTarget,
+} from '../../networking/proxy/routing-table.js';
+import { isHostName, isLine, isToken } from '../../networking/proxy/safe-strings.js';
 
-export function flawsOf(table: EdgeTable): string[] {
+export function flawsOf(table: RoutingTable): string[] {
   return [
     ...textFlaws(table),
     ...table.listeners.flatMap((listener) => listenerFlaws(table, listener)),
@@ -21,7 +21,7 @@ export function flawsOf(table: EdgeTable): string[] {
 }
 
 /** Only PEM may contain line breaks. */
-function textFlaws({ listeners, pools }: EdgeTable): string[] {
+function textFlaws({ listeners, pools }: RoutingTable): string[] {
   const plain = Object.entries(pools).map(([id, { trust, ...pool }]) => ({ ...pool, id, name: trust?.name ?? '' }));
   return textsOf([listeners, plain])
     .filter((text) => !isLine(text))
@@ -35,7 +35,7 @@ function* textsIn(value: unknown): Generator<string> {
 
 const textsOf = (value: unknown): string[] => [...textsIn(value)];
 
-function listenerFlaws(table: EdgeTable, { id, serves }: EdgeListener): string[] {
+function listenerFlaws(table: RoutingTable, { id, serves }: ProxyListener): string[] {
   const at = (flaws: readonly string[]) => flaws.map((flaw) => `${id}: ${flaw}`);
   if (serves.protocol === 'TCP') return at(targetFlaws(table, serves.targets));
   const names = serves.protocol === 'TLS' ? serves.names : [];
@@ -50,7 +50,7 @@ function listenerFlaws(table: EdgeTable, { id, serves }: EdgeListener): string[]
   ]);
 }
 
-function nameFlaws(names: readonly EdgeName[]): string[] {
+function nameFlaws(names: readonly HostPattern[]): string[] {
   return [
     ...names.filter(({ name }) => name && !isHostName(name)).map(({ name }) => `${JSON.stringify(name)} is no host`),
     ...repeated(names.map(({ name, labels }) => `${name || '*'}${labels === 'one' ? ' (one label)' : ''}`)).map(
@@ -59,19 +59,19 @@ function nameFlaws(names: readonly EdgeName[]): string[] {
   ];
 }
 
-function hostFlaws(table: EdgeTable, { rules, otherwise }: EdgeHost): string[] {
+function hostFlaws(table: RoutingTable, { rules, otherwise }: VirtualHost): string[] {
   return [...rules.flatMap((rule) => ruleFlaws(table, rule)), ...(otherwise ? actionFlaws(table, otherwise) : [])];
 }
 
-function ruleFlaws(table: EdgeTable, { id, path, action }: EdgeRule): string[] {
+function ruleFlaws(table: RoutingTable, { id, path, action }: ProxyRule): string[] {
   const isPath = isToken(path.value) && (path.kind === 'regex' || path.value.startsWith('/'));
   return [...(isPath ? [] : [`${id}: ${JSON.stringify(path.value)} is no path`]), ...actionFlaws(table, action)];
 }
 
-const actionFlaws = (table: EdgeTable, action: EdgeAction): string[] =>
+const actionFlaws = (table: RoutingTable, action: ProxyAction): string[] =>
   action.kind === 'forward' ? targetFlaws(table, action.targets) : [];
 
-const targetFlaws = ({ pools }: EdgeTable, targets: readonly EdgeTarget[]): string[] =>
+const targetFlaws = ({ pools }: RoutingTable, targets: readonly WeightedTarget[]): string[] =>
   targets.flatMap((target) => ('pool' in target && !(target.pool in pools) ? [`no pool ${target.pool}`] : []));
 
 function repeated(texts: readonly string[]): string[] {

@@ -1,6 +1,6 @@
 /** Gateways and routes as the Gateway API's compiler receives them, written briefly. */
 import { parse } from 'yaml';
-import { tableOf } from '../../networking/proxy/edge-plan.js';
+import { buildRoutingTable } from '../../networking/proxy/routing-plan.js';
 import type {
   GatewayItem,
   GrantItem,
@@ -8,9 +8,9 @@ import type {
   PolicyItem,
   RouteItem,
 } from '../../schemas/messages/gateway-objects.js';
-import { gatewayPlan } from '../../networking/gateway-api/gateway-plan.js';
-import { edgeSecret } from '../../networking/ingress/ingress-sources.js';
-import { readAuthorities } from '../../networking/proxy/read-authorities.js';
+import { planGateways } from '../../networking/gateway-api/gateway-plan.js';
+import { parseSecret } from '../../networking/ingress/ingress-sources.js';
+import { readCaBundle } from '../../networking/proxy/read-ca-bundle.js';
 import { aService, outcomeOf, tlsData } from './edge-parts.js';
 
 export const item = { created: '2026-01-01T00:00:00Z', generation: 1 };
@@ -40,11 +40,11 @@ export interface World {
   readonly addresses?: readonly string[];
 }
 
-const secrets = new Map([['shop/tls', edgeSecret(tlsData('a.example'))]]);
+const secrets = new Map([['shop/tls', parseSecret(tlsData('a.example'))]]);
 const trusted = { 'ca.crt': Buffer.from(tlsData('ca.example')['tls.crt']!, 'base64').toString() };
 const authorities = new Map([
-  ['shop/ca', readAuthorities(trusted)],
-  ['shop/empty', readAuthorities({})],
+  ['shop/ca', readCaBundle(trusted)],
+  ['shop/empty', readCaBundle({})],
 ]);
 const services = new Map(['shop/web', 'shop/next', 'other/web'].map((key) => [key, aService()]));
 
@@ -56,7 +56,7 @@ export function planOf({
   policies = {},
   addresses = ['192.0.2.1'],
 }: World) {
-  return gatewayPlan({
+  return planGateways({
     gateways: Object.entries(gateways),
     classes: new Set(['troupe']),
     routes: Object.entries(routes).map(([key, route]) => [`${route.kind}/${key}`, route]),
@@ -72,7 +72,7 @@ export function planOf({
 }
 
 export function outcomesOf(world: World) {
-  const table = tableOf(planOf(world), services, () => [], { node: 'a' });
+  const table = buildRoutingTable(planOf(world), services, () => [], { node: 'a' });
   return { table, outcome: (host: string, path = '/', more = {}) => outcomeOf(table, { host, path, ...more }) };
 }
 

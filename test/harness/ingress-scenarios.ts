@@ -2,8 +2,8 @@
  * The scenarios of Kubernetes' archived ingress-controller-conformance suite: default backend, host rules, class, load
  * balancing and path rules. They run against the routing table and against HAProxy.
  */
-import type { EdgeTable } from '../../networking/proxy/edge-table.js';
-import type { EdgeRequest } from '../../networking/proxy/find-route.js';
+import type { RoutingTable } from '../../networking/proxy/routing-table.js';
+import type { RouteQuery } from '../../networking/proxy/find-route.js';
 import { anIngress, aService, edgeTable, type EdgeWorld, theEnds, tlsData } from './edge-parts.js';
 
 const backend = (name: string, port = 'number: 8080') => `{ service: { name: ${name}, port: { ${port} } } }`;
@@ -59,8 +59,8 @@ rules:
 const NOWHERE = '404 no-route';
 
 export interface Scenario {
-  readonly table: EdgeTable;
-  readonly request: Partial<EdgeRequest>;
+  readonly table: RoutingTable;
+  readonly request: Partial<RouteQuery>;
   /** In the format of `outcomeOf`. */
   readonly outcome: string;
 }

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { EdgeTable } from '../../networking/proxy/edge-table.js';
+import type { RoutingTable } from '../../networking/proxy/routing-table.js';
 import { anIngress, aService, edgeTable } from '../harness/edge-parts.js';
 import { EdgeStand } from '../harness/edge-stand.js';
 import { until } from '../harness/kubectl-session.js';
@@ -73,7 +73,7 @@ export async function startProxyPair(
   });
 }
 
-function compileSites(backendPorts: ReadonlyMap<string, number>): EdgeTable {
+function compileSites(backendPorts: ReadonlyMap<string, number>): RoutingTable {
   const ingressOf = ({ name, host, path, pathType, annotations }: Site) => {
     const paths = [{ path, pathType, backend: { service: { name, port: { name: 'http' } } } }];
     const spec = { ingressClassName: 'troupe', rules: [{ ...(host && { host }), http: { paths } }] };

@@ -6,14 +6,14 @@ import type { TLSSocket } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
 import { takenPlaces } from '../../node-agent/ingress-proxy/free-places.js';
 import type {
-  EdgeCertificate,
-  EdgeHost,
-  EdgeRule,
-  EdgeServerName,
-  EdgeTable,
-  EdgeTarget,
-} from '../../networking/proxy/edge-table.js';
-import type { EdgePool, EdgeTrust } from '../../networking/proxy/edge-pool.js';
+  ProxyCertificate,
+  VirtualHost,
+  ProxyRule,
+  ServerName,
+  RoutingTable,
+  WeightedTarget,
+} from '../../networking/proxy/routing-table.js';
+import type { BackendPool, BackendTls } from '../../networking/proxy/backend-pool.js';
 import { findServer } from '../harness/debian-binary.js';
 import { byDefault, PODS, scenarios, scenarioTitle } from '../harness/ingress-scenarios.js';
 import { freePort } from '../harness/nats-server.js';
@@ -24,7 +24,7 @@ const found = findServer('haproxy');
 if (found.binary === undefined) test.skip(`HAProxy serves an edge table: ${found.why}`, () => {});
 else run(found.binary);
 
-const rule = (id: string, path: string, pool: string, more: Partial<EdgeRule> = {}): EdgeRule => ({
+const rule = (id: string, path: string, pool: string, more: Partial<ProxyRule> = {}): ProxyRule => ({
   id,
   source: `Ingress/default/${id}`,
   path: { kind: 'prefix', value: path },
@@ -32,7 +32,7 @@ const rule = (id: string, path: string, pool: string, more: Partial<EdgeRule> = 
   ...more,
 });
 
-const host = (name: string, ...rules: EdgeRule[]): EdgeHost => ({
+const host = (name: string, ...rules: ProxyRule[]): VirtualHost => ({
   name,
   rules,
   ...(name.startsWith('*') && { labels: 'one' }),
@@ -42,13 +42,13 @@ const host = (name: string, ...rules: EdgeRule[]): EdgeHost => ({
 const ANNS_HASH = '$6$abcdefgh$ltjgWl6579NluT/Vi1nwEvcil.G5Nbc4NiXZaNGStk8PSwGfQv72N2CKPPrVACtLtip/cZ/1GM/O6IND4WQhG.';
 
 interface Parts {
-  readonly hosts: readonly EdgeHost[];
+  readonly hosts: readonly VirtualHost[];
   readonly ends: Readonly<Record<string, readonly End[]>>;
-  readonly names?: readonly EdgeServerName[];
-  readonly certificates?: EdgeTable['certificates'];
+  readonly names?: readonly ServerName[];
+  readonly certificates?: RoutingTable['certificates'];
 }
 
-const tableOf = ({ hosts, ends, names = [], certificates = {} }: Parts): EdgeTable => ({
+const tableOf = ({ hosts, ends, names = [], certificates = {} }: Parts): RoutingTable => ({
   listeners: [
     { id: 'http-80', port: 80, serves: { protocol: 'HTTP', hosts } },
     { id: 'tls-443', port: 443, serves: { protocol: 'TLS', names, hosts, otherNames: 'serve' } },
@@ -172,7 +172,7 @@ function run(program: string): void {
 
   test.serial('a new Service and shares between two need no reload', async (t) => {
     const [c, d] = [await stand.end('c'), await stand.end('d')];
-    const hostOf = (...targets: EdgeTarget[]) =>
+    const hostOf = (...targets: WeightedTarget[]) =>
       host('a.example', rule('r1', '/', 'c', { action: { kind: 'forward', targets } }), rule('r2', '/d', 'd'));
     const [toC, toD] = [
       { weight: 1, pool: 'c' },
@@ -196,11 +196,11 @@ function run(program: string): void {
     'a client gets the certificate of the name that it asks for, also of one that came a moment ago',
     async (t) => {
       const hosts = ['a.example', 'b.example', 'x.wild.example'].map((name) => host(name, rule(name, '/', 'a')));
-      const certificates: Record<string, EdgeTable['certificates'][string]> = {
+      const certificates: Record<string, RoutingTable['certificates'][string]> = {
         c1: certificateFor('a.example'),
         c2: certificateFor('*.wild.example'),
       };
-      const names: EdgeServerName[] = [
+      const names: ServerName[] = [
         { name: 'a.example', mode: 'http', certificates: ['c1'] },
         { name: '*.wild.example', labels: 'one', mode: 'http', certificates: ['c2'] },
       ];
@@ -228,7 +228,7 @@ function run(program: string): void {
 
   test.serial('a certificate of a host is shown before one of more names, whatever their keys', async (t) => {
     const hosts = ['rsa.example', 'rsa.localhost', 'x.example'].map((name) => host(name, rule(name, '/', 'a')));
-    const names: EdgeServerName[] = [
+    const names: ServerName[] = [
       { name: '*.example', labels: 'one', mode: 'http', certificates: ['wide'] },
       { name: 'rsa.example', mode: 'http', certificates: ['rsa'] },
       { name: 'rsa.localhost', mode: 'http', certificates: ['rsa'] },
@@ -245,10 +245,10 @@ function run(program: string): void {
 
   test.serial('a certificate that HAProxy refuses is left out, and the others come and go', async (t) => {
     const hosts = ['weak.example', 'b.example'].map((name) => host(name, rule(name, '/', 'a')));
-    const weak: EdgeServerName = { name: 'weak.example', mode: 'http', certificates: ['weak'] };
+    const weak: ServerName = { name: 'weak.example', mode: 'http', certificates: ['weak'] };
     const seen = async (name: string) => (await stand.ask({ host: name, isTls: true })).certificate;
     for (const name of ['one.example', 'two.example']) {
-      const names: EdgeServerName[] = [weak, { name: 'b.example', mode: 'http', certificates: [name] }];
+      const names: ServerName[] = [weak, { name: 'b.example', mode: 'http', certificates: [name] }];
       const certificates = { weak: weakCertificate, [name]: certificateFor(name) };
       const { refused, applied } = await stand.serve(tableOf({ hosts, ends: { a: [a!] }, names, certificates }));
       t.deepEqual(refused, ['certificate of weak.example']);
@@ -399,7 +399,7 @@ function run(program: string): void {
   test.serial(
     'shares go where their weights say, a client keeps its pod by its cookie, and ends may speak TLS',
     async (t) => {
-      const forward = (...targets: EdgeTarget[]) => ({ action: { kind: 'forward', targets } }) as const;
+      const forward = (...targets: WeightedTarget[]) => ({ action: { kind: 'forward', targets } }) as const;
       const none = { weight: 0, pool: 'b' };
       const rules = [
         rule('r1', '/split', 'a', forward({ weight: 1, pool: 'a' }, { weight: 1, pool: 'b' }, none)),
@@ -507,7 +507,7 @@ function run(program: string): void {
     const [known, stranger] = [certificateFor('known'), certificateFor('stranger')];
     const hosts = ['open.example', 'closed.example'].map((name) => host(name, rule(name, '/', 'a')));
     const scope = 'closed.example';
-    const names: EdgeServerName[] = [
+    const names: ServerName[] = [
       { name: 'open.example', mode: 'http', certificates: ['c1'] },
       { name: scope, mode: 'http', certificates: ['c1'], scope, clients: known.chain },
     ];
@@ -518,7 +518,7 @@ function run(program: string): void {
       certificates: { c1: certificateFor('*.example') },
     });
     t.deepEqual((await stand.serve(table)).refused, []);
-    const ask = (name: string, own?: EdgeCertificate, servername = name) =>
+    const ask = (name: string, own?: ProxyCertificate, servername = name) =>
       stand.ask({
         host: name,
         isTls: true,
@@ -557,12 +557,12 @@ function run(program: string): void {
       const [known, stranger] = [certificateFor('known'), certificateFor('stranger')];
       const certificates = { c1: certificateFor('*.example') };
       const [open, closed] = ['open.example', 'closed.example'] as const;
-      const serve = async (...names: EdgeServerName[]) => {
+      const serve = async (...names: ServerName[]) => {
         const hosts = names.map(({ name }) => ({ ...host(name, rule(name, '/', 'a')), scope: name }));
         t.deepEqual((await stand.serve(tableOf({ hosts, ends: { a: [a!] }, names, certificates }))).refused, []);
       };
       /** The status, and whether the client was asked for its certificate. */
-      const ask = async (name: string, own?: EdgeCertificate) => {
+      const ask = async (name: string, own?: ProxyCertificate) => {
         const agent = new https.Agent({ servername: name, ...(own && { cert: own.chain, key: own.key }) });
         let isAsked = false;
         const create = agent.createConnection.bind(agent);
@@ -598,7 +598,7 @@ function run(program: string): void {
       server.closeAllConnections();
     });
     const ends = [{ address: '127.0.0.1', port: (server.address() as AddressInfo).port }];
-    const trusts: Readonly<Record<string, EdgeTrust>> = {
+    const trusts: Readonly<Record<string, BackendTls>> = {
       good: { name: 'pod.example', authorities: pod.chain, certificate: 'own' },
       named: { name: 'pod.example', authorities: pod.chain, names: [{ kind: 'host', value: 'pod.example' }] },
       misnamed: { name: 'pod.example', authorities: pod.chain, names: [{ kind: 'uri', value: 'spiffe://pod' }] },
@@ -622,7 +622,7 @@ function run(program: string): void {
     const pods = await Promise.all(Array.from({ length: PODS }, (_, i) => stand.end(`pod ${i}`)));
     const endOf = new Map<string, End>();
     for (const [table, cases] of Map.groupBy(scenarios, (one) => one.table)) {
-      const pools: Record<string, EdgePool> = {};
+      const pools: Record<string, BackendPool> = {};
       for (const [id, pool] of Object.entries(table.pools)) {
         const { source } = pool;
         if (!endOf.has(source)) endOf.set(source, await stand.end(source));

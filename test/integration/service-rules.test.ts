@@ -1,7 +1,7 @@
 /** The rules of generated clusters in a real kernel, asked by real connections, beside a slow model of Kubernetes. More by TROUPE_KERNEL_CLUSTERS=500. */
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
-import type { Front } from '../../networking/services/fronts.js';
+import type { Frontend } from '../../networking/services/frontends.js';
 import { generatedPolicies } from '../harness/service-model/generated-policies.js';
 import { generatedCluster, OUTSIDER, POD } from '../harness/service-model/generated-services.js';
 import { KernelNode, NOBODY, whyNoKernel } from '../harness/service-model/kernel-node.js';
@@ -84,7 +84,7 @@ withKernel(title(`policies let pass what Kubernetes lets pass, in ${CLUSTERS} ge
 withKernel(title('a UDP client whose pod has gone is led to the one that is there'), async (t) => {
   const node = await KernelNode.open();
   t.teardown(() => node.end());
-  const to = (end: string): Front => ({
+  const to = (end: string): Frontend => ({
     kind: 'clusterIP',
     address: '10.96.0.10',
     protocol: 'UDP',
@@ -110,7 +110,7 @@ withKernel(
   async (t) => {
     const node = await KernelNode.open();
     t.teardown(() => node.end());
-    const to = (address: string): Front => ({
+    const to = (address: string): Frontend => ({
       kind: 'clusterIP',
       address: '10.96.0.10',
       protocol: 'TCP',

@@ -1,7 +1,7 @@
 /** Small clusters with NetworkPolicies, made at random: everything is from few names, so that policies and pods often meet. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
-import type { NetworkPolicy } from '../../networking/policies/passages.js';
+import type { NetworkPolicy } from '../../networking/policies/compile-policy.js';
 import type { PolicyPod } from '../../networking/policies/pod-sets.js';
 import type { ModelCluster, ModelPod, ModelSide, ModelTarget } from './policy-model.js';
 

@@ -1,5 +1,5 @@
 /** A model of what may connect to what, read from NetworkPolicies as Kubernetes' documentation says it: slow, and sharing nothing with what makes rules of them. */
-import type { NetworkPolicy } from '../../networking/policies/passages.js';
+import type { NetworkPolicy } from '../../networking/policies/compile-policy.js';
 
 export interface ModelPod {
   readonly uid: string;

@@ -2,7 +2,7 @@
 import { parseIp } from '../../schemas/go/ip-address.js';
 import type { Labels } from '../../schemas/meta/label-selector.js';
 import { membersOf, nodeRules, type NodeRules, type Policies } from '../../networking/policies/node-rules.js';
-import { type Passage, passagesOf } from '../../networking/policies/passages.js';
+import { type AllowRule, compilePolicy } from '../../networking/policies/compile-policy.js';
 import type { PolicyPod } from '../../networking/policies/pod-sets.js';
 import type { Attempt, PolicyCluster } from './policy-cluster.js';
 
@@ -14,7 +14,7 @@ interface Facts {
 /** True where the rules let it pass: those of the first pod's node as it leaves, and of the second's as it enters. */
 export function rulesOfCluster({ policies, pods, namespaces }: PolicyCluster): (attempt: Attempt) => boolean {
   const compiled: Policies = new Map(
-    policies.map((policy) => [`${policy.metadata.namespace}/${policy.metadata.name}`, passagesOf(policy)]),
+    policies.map((policy) => [`${policy.metadata.namespace}/${policy.metadata.name}`, compilePolicy(policy)]),
   );
   const nodes = new Map(
     [...Map.groupBy(pods, ({ node }) => node)].map(([node, own]) => [node, nodeRules(own, compiled)]),
@@ -40,7 +40,7 @@ function passesOn(rules: NodeRules, pod: PolicyPod, way: 'in' | 'out', attempt: 
   );
 }
 
-function matches(rules: NodeRules, passage: Passage, other: string, { to, target }: Attempt, facts: Facts): boolean {
+function matches(rules: NodeRules, passage: AllowRule, other: string, { to, target }: Attempt, facts: Facts): boolean {
   const isIn = (set: string, element: string) =>
     membersOf(rules.sets.get(set)!, facts.pods, facts.namespaces).has(element);
   const { pods, ranges, ports, ends } = passage;

@@ -2,8 +2,8 @@
 import type { MachinePortsParts } from '../../node-agent/network/services/machine-ports.js';
 import type { ServiceRules } from '../../node-agent/network/services/service-rules.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { frontName } from '../../networking/services/front-claims.js';
-import type { Front } from '../../networking/services/fronts.js';
+import { frontendName } from '../../networking/services/frontend-claims.js';
+import type { Frontend } from '../../networking/services/frontends.js';
 import {
   type GeneratedCluster,
   type GeneratedService,
@@ -13,16 +13,16 @@ import {
 import { expected, type Question } from '../harness/service-model/slow-model.js';
 
 export class ModelledRules implements ServiceRules {
-  readonly fronts = new Map<string, Front>();
+  readonly fronts = new Map<string, Frontend>();
 
-  async load(fronts: readonly Front[]): Promise<void> {
+  async load(fronts: readonly Frontend[]): Promise<void> {
     this.fronts.clear();
     await this.change(fronts, []);
   }
 
-  async change(fronts: readonly Front[], gone: readonly Front[]): Promise<void> {
-    for (const front of fronts) this.fronts.set(frontName(front), front);
-    for (const front of gone) this.fronts.delete(frontName(front));
+  async change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
+    for (const front of fronts) this.fronts.set(frontendName(front), front);
+    for (const front of gone) this.fronts.delete(frontendName(front));
   }
 
   async setBridged(): Promise<void> {}
@@ -50,7 +50,7 @@ export function* serviceProblems(machine: JudgedServices, all: (type: string) =>
   const asked = new Set<string>();
   for (const question of questionsOf(cluster)) {
     const address = question.address === NODE_ADDRESS ? machine.address : question.address;
-    const name = frontName({ address, protocol: 'TCP', port: question.port });
+    const name = frontendName({ address, protocol: 'TCP', port: question.port });
     asked.add(name);
     const [wanted, led] = [String(expected(cluster, question)), answerOf(machine.rules.fronts.get(name), question)];
     if (wanted !== led) yield `machine ${machine.name} leads ${name} from ${question.from} to ${led}, not ${wanted}`;
@@ -59,7 +59,7 @@ export function* serviceProblems(machine: JudgedServices, all: (type: string) =>
     if (!asked.has(name)) yield `machine ${machine.name} leads ${name}, which no Service has`;
 }
 
-function answerOf(front: Front | undefined, { from }: Question): string {
+function answerOf(front: Frontend | undefined, { from }: Question): string {
   if (!front) return 'nowhere';
   const ends = (from === 'inside' && front.endsFromInside) || front.ends;
   if (ends.length === 0) return front.whenEmpty === 'drop' ? 'dropped' : 'refused';

@@ -181,7 +181,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'the rules of a machine do not follow the pods of Services',
     module: 'node-agent/network/services/service-follower.js',
-    find: 'this.#slices.onChange((keys) => this.#wake(keys.flatMap((key) => this.#slicesOf.note(key))));',
+    find: 'this.#slices.onChange((keys) => this.#wake(keys.flatMap((key) => this.#slicesOf.update(key))));',
     replace: '',
   },
 ];

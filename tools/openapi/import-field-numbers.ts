@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadArtefact } from '../../schemas/openapi/load.js';
+import { loadArtifact } from '../../schemas/openapi/load.js';
 import type { FieldShape, TypeShape } from '../../schemas/openapi/table.js';
 
 interface ProtoField {
@@ -110,7 +110,7 @@ function numbersOf(schema: string, shape: TypeShape, messages: Messages): string
 const [out, ...folders] = process.argv.slice(2);
 if (!out || folders.length === 0) throw new Error('usage: import-field-numbers OUT FOLDER...');
 const messages = readMessages(folders);
-const table = JSON.parse(loadArtefact('table.json').toString()) as Record<string, TypeShape>;
+const table = JSON.parse(loadArtifact('table.json').toString()) as Record<string, TypeShape>;
 const numbers: Record<string, string> = {};
 for (const [schema, shape] of Object.entries(table)) {
   if (shape.gvk && shape.fields['items']) continue; // Lists are only read.

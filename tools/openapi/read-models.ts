@@ -19,31 +19,31 @@ const isStable = (version: string) => /^v\d+$/.test(version);
 /** Reads all stable types, and those of apimachinery and metrics.k8s.io. */
 export function readModels(): Models {
   const built: Models = { models: new Map(), names: new Map() };
-  const home = folderOf('kubernetes-models');
-  readFolder(built, home, 'v1', 'io.k8s.api.core.v1');
-  for (const group of foldersIn(home)) {
+  const home = directoryOf('kubernetes-models');
+  readDirectory(built, home, 'v1', 'io.k8s.api.core.v1');
+  for (const group of directoriesIn(home)) {
     if (group.startsWith('_') || group === 'v1') continue;
     const prefix = prefixes[group] ?? `io.k8s.api.${group.split('.')[0]}`;
-    for (const version of foldersIn(join(home, group)).filter(isStable))
-      readFolder(built, home, `${group}/${version}`, `${prefix}.${version}`);
+    for (const version of directoriesIn(join(home, group)).filter(isStable))
+      readDirectory(built, home, `${group}/${version}`, `${prefix}.${version}`);
   }
-  readFolder(built, folderOf('@kubernetes-models/apimachinery'), '', 'io.k8s.apimachinery.pkg');
+  readDirectory(built, directoryOf('@kubernetes-models/apimachinery'), '', 'io.k8s.apimachinery.pkg');
   addMetricsModels(built);
   return built;
 }
 
-const folderOf = (name: string) => fileURLToPath(new URL('.', import.meta.resolve(name)));
-const foldersIn = (path: string) =>
+const directoryOf = (name: string) => fileURLToPath(new URL('.', import.meta.resolve(name)));
+const directoriesIn = (path: string) =>
   readdirSync(path, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map((entry) => entry.name)
     .sort();
 
-function readFolder(into: Models, home: string, path: string, prefix: string): void {
+function readDirectory(into: Models, home: string, path: string, prefix: string): void {
   for (const entry of readdirSync(join(home, path), { withFileTypes: true })) {
     const inner = path ? `${path}/${entry.name}` : entry.name;
     if (entry.isDirectory()) {
-      if (!entry.name.startsWith('_')) readFolder(into, home, inner, `${prefix}.${entry.name}`);
+      if (!entry.name.startsWith('_')) readDirectory(into, home, inner, `${prefix}.${entry.name}`);
     } else if (entry.name.endsWith('.d.ts') && entry.name !== 'index.d.ts') {
       readModel(into, home, inner, `${prefix}.${entry.name.slice(0, -5)}`);
     }

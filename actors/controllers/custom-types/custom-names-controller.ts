@@ -2,7 +2,7 @@
  * Accepts the names of CustomResourceDefinitions on a first-come basis, and marks a definition Established once its
  * type is served.
  */
-import { caBundleOf, whyNoCaBundle } from '../../../schemas/custom/ca-bundle.js';
+import { caBundleOf, findCaBundleError } from '../../../schemas/custom/ca-bundle.js';
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -86,7 +86,7 @@ const INVALID_CA_BUNDLE: Condition = {
   message: 'The conversion webhook CABundle is invalid',
 };
 const establishing = (definition: CustomResourceDefinition): Condition =>
-  whyNoCaBundle(caBundleOf(definition)) === undefined ? ESTABLISHED : INVALID_CA_BUNDLE;
+  findCaBundleError(caBundleOf(definition)) === undefined ? ESTABLISHED : INVALID_CA_BUNDLE;
 const NOT_ACCEPTED: Condition = {
   type: 'Established',
   status: 'False',

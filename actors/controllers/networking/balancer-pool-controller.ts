@@ -11,18 +11,18 @@ import {
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { edgeOf } from '../../../networking/proxy/node-edge-condition.js';
+import { ingressProxyOf } from '../../../networking/proxy/node-condition.js';
 import { ingressProxyNodeFeed } from '../../../schemas/messages/ingress-proxy-node-feed.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { balancerNode } from '../../../networking/services/balancer-addresses.js';
 import {
-  addressFor,
+  choosePoolAddress,
   ANNOUNCED,
   announcerIn,
-  announcerOf,
-  conditionsBesides,
+  chooseAnnouncer,
+  otherConditions,
   GATEWAY_BALANCER,
   isInPool,
   type PooledService,
@@ -44,7 +44,7 @@ const nodesView: ViewSpec<SeenNode> = {
     const node = object as Node;
     const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status;
     const state = balancerNode(node) ? 'ready' : ready === 'Unknown' ? 'silent' : 'passed over';
-    const hasEdgeProblem = 'problem' in (edgeOf(node) ?? {});
+    const hasEdgeProblem = 'problem' in (ingressProxyOf(node) ?? {});
     return {
       name: node.metadata.name,
       state,
@@ -100,10 +100,10 @@ export class BalancerPoolController implements Controller {
       return again(yieldMs);
     }
     const others = Array.from(this.#services.all(), ([, other]) => other).filter((other) => other.key !== key);
-    const address = addressFor(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
+    const address = choosePoolAddress(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
     const served = service.isOfGateway ? edgesAmong(nodes) : this.#withEnds(service);
-    const announcer = address === undefined ? undefined : announcerOf(service, nodes, served);
+    const announcer = address === undefined ? undefined : chooseAnnouncer(service, nodes, served);
     if (address === undefined) this.#say(service, 'Warning', 'SyncLoadBalancerFailed', whyNone(service));
     if (address === service.address && announcer === service.announcer) return done;
     const now = formatTime(this.#context.clock.now());
@@ -124,7 +124,7 @@ export class BalancerPoolController implements Controller {
   async #yield(service: PooledService, client: ResourceClient): Promise<void> {
     this.#say(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
     if (service.announcer === undefined) return;
-    const unannounced = (stored: Service) => ({ ...stored.status, conditions: conditionsBesides(stored) });
+    const unannounced = (stored: Service) => ({ ...stored.status, conditions: otherConditions(stored) });
     await unlessGone(client.updateStatus<Service>('services', service.key, service.uid, unannounced));
   }
 
@@ -182,7 +182,7 @@ function statusWith(
   announcer: string | undefined,
   now: string,
 ): Service['status'] {
-  const others = conditionsBesides(service);
+  const others = otherConditions(service);
   const condition = { type: ANNOUNCED, status: 'True', reason: 'NodeAnswers', lastTransitionTime: now };
   const conditions = announcer === undefined ? others : [...others, { ...condition, message: announcer }];
   const loadBalancer = address === undefined ? {} : { ingress: [{ ip: address, ipMode: 'VIP' }] };

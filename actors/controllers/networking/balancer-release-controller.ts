@@ -4,7 +4,7 @@ import { type Controller, type ControllerContext, done, type Outcome } from '../
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { internalAddressOf } from '../../../networking/services/balancer-addresses.js';
-import { announcerIn, conditionsBesides } from '../../../schemas/addresses/balancer-pool.js';
+import { announcerIn, otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 
 const nodeAddressesView: ViewSpec<string> = {
@@ -37,7 +37,7 @@ export class BalancerReleaseController implements Controller {
     if (uid === undefined) return done;
     const released = (service: Service) =>
       this.#hasOwnAddress(service)
-        ? { ...service.status, loadBalancer: {}, conditions: conditionsBesides(service) }
+        ? { ...service.status, loadBalancer: {}, conditions: otherConditions(service) }
         : undefined;
     await unlessGone(client.updateStatus<Service>('services', key, uid, released), [404]);
     return done;

@@ -3,7 +3,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { edgeSwitchIn } from '../../../networking/proxy/edge-record.js';
+import { readIngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type {
   GatewayItem,
   GrantItem,
@@ -11,8 +11,8 @@ import type {
   PolicyItem,
   RouteItem,
 } from '../../../schemas/messages/gateway-objects.js';
-import { homeOf } from '../../../networking/gateway-api/gateway-places.js';
-import { gatewayPlan } from '../../../networking/gateway-api/gateway-plan.js';
+import { nodeAddressOf } from '../../../networking/gateway-api/gateway-addresses.js';
+import { planGateways } from '../../../networking/gateway-api/gateway-plan.js';
 import {
   type GatewayService,
   gatewayService,
@@ -27,12 +27,12 @@ import {
   policyStatus,
   type RouteStatus,
   routeStatus,
-  setStatus,
+  listenerSetStatus,
   type StoredPolicyStatus,
 } from '../../../networking/gateway-api/gateway-status.js';
-import { type EdgeNode, servedAt } from '../../../networking/ingress/ingress-status.js';
-import type { EdgeSecret, EdgeService } from '../../../networking/ingress/ingress-sources.js';
-import { readAuthorities, type ReadAuthorities } from '../../../networking/proxy/read-authorities.js';
+import { type IngressNode, servedAt } from '../../../networking/ingress/ingress-status.js';
+import type { ParsedSecret, RoutedService } from '../../../networking/ingress/ingress-sources.js';
+import { readCaBundle, type ParsedCaBundle } from '../../../networking/proxy/read-ca-bundle.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { edgeGatewayClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import {
@@ -83,11 +83,11 @@ const policies = seen(backendPolicyFeed);
 const routes = routeFeeds.map((feed) => seen(feed));
 
 /** Only ConfigMaps with a `ca.crt` entry, which very few have. */
-const authoritiesView: ViewSpec<ReadAuthorities> = {
+const authoritiesView: ViewSpec<ParsedCaBundle> = {
   type: 'configmaps',
   project(object) {
     const { data } = object as ConfigMap;
-    return data?.['ca.crt'] === undefined ? undefined : readAuthorities(data);
+    return data?.['ca.crt'] === undefined ? undefined : readCaBundle(data);
   },
 };
 
@@ -103,14 +103,14 @@ interface GatewayViews {
   /** Empty if the type is not defined. */
   readonly sets: readonly View<Seen<ListenerSetItem>>[];
   readonly policies: readonly View<Seen<PolicyItem>>[];
-  readonly authorities: View<ReadAuthorities>;
+  readonly authorities: View<ParsedCaBundle>;
   readonly routes: readonly View<Seen<RouteItem>>[];
   readonly grants: View<GrantItem>;
   readonly labels: View<Labels>;
-  readonly services: View<EdgeService>;
+  readonly services: View<RoutedService>;
   readonly owned: View<OwnedService>;
-  readonly secrets: View<EdgeSecret>;
-  readonly nodes: View<EdgeNode>;
+  readonly secrets: View<ParsedSecret>;
+  readonly nodes: View<IngressNode>;
 }
 
 export class GatewayStatuses {
@@ -181,12 +181,12 @@ export class GatewayStatuses {
     const ours = [...all.all()].filter(([, { item }]) => own.get(item.className) !== undefined);
     // A restarted agent does not report its proxy yet, although the proxy keeps running. Until it does, Gateways keep
     // their addresses.
-    const homesOf = ({ addresses = [] }: GatewayItem) => addresses.map(homeOf);
+    const homesOf = ({ addresses = [] }: GatewayItem) => addresses.map(nodeAddressOf);
     const ofNodes = servedAt(
       serving,
       ours.flatMap(([, { item }]) => homesOf(item)),
     );
-    const plan = gatewayPlan({
+    const plan = planGateways({
       addresses: ofNodes,
       classes: { has: (name) => own.get(name) !== undefined },
       gateways: ours.map(([key, { item }]) => [key, item] as const),
@@ -206,7 +206,7 @@ export class GatewayStatuses {
         classStatus(status, saying, object['spec']?.parametersRef),
       );
     for (const [key, { object, item }] of ours) {
-      const listeners = plan.listenersSeen.filter(({ gateway }) => gateway === key);
+      const listeners = plan.resolvedListeners.filter(({ gateway }) => gateway === key);
       const { gatewayIP, announcer } = services.get(gatewayServiceKey(key)) ?? {};
       const addresses = gatewayIP && announcer ? [gatewayIP] : gatewayIP ? [] : servedAt(serving, homesOf(item));
       const isOpen = addresses.length > 0 && listeners.every(({ holder, misplaced }) => !holder && !misplaced);
@@ -217,7 +217,7 @@ export class GatewayStatuses {
         const seenThere = listeners.filter(({ owner }) => owner === `ListenerSet/${name}`);
         if (isSetAccepted(set, seenThere)) accepted += 1;
         await this.#say(client, type, name, one, (status: GatewayStatus | undefined, saying) =>
-          setStatus(set, seenThere, isOpen, status, saying),
+          listenerSetStatus(set, seenThere, isOpen, status, saying),
         );
       }
       await this.#say(client, all.type, key, object, (status: GatewayStatus | undefined, saying) =>
@@ -276,7 +276,7 @@ export class GatewayStatuses {
 
   async #makeClass(client: ResourceClient): Promise<void> {
     const { records } = this;
-    if ((await edgeSwitchIn(records)) !== 'on') return;
+    if ((await readIngressProxySetting(records)) !== 'on') return;
     const isDefault = () => false;
     await makeOnce(
       { records, record: CLASS_RECORD, classes: this.views.classes, isDefault, classOf: edgeGatewayClass },

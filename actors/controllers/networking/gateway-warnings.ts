@@ -2,8 +2,8 @@
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 import { GATEWAY_GROUP } from '../../../schemas/messages/gateway-objects.js';
 import { listenerIdOf } from '../../../networking/gateway-api/gateway-plan.js';
-import { isServed, type SeenListener } from '../../../networking/gateway-api/listeners.js';
-import type { EdgeNode } from '../../../networking/ingress/ingress-status.js';
+import { isServed, type ResolvedListener } from '../../../networking/gateway-api/listeners.js';
+import type { IngressNode } from '../../../networking/ingress/ingress-status.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
 /** If all nodes have the same problem, reporting a few of them is enough. */
@@ -28,7 +28,7 @@ export class GatewayWarnings {
   }
 
   /** Reports the Gateway's ports that are in use on a node, and the nodes whose proxy has a problem. */
-  ofNodes(gateway: KubeObject, listeners: readonly SeenListener[], nodes: readonly EdgeNode[]): void {
+  ofNodes(gateway: KubeObject, listeners: readonly ResolvedListener[], nodes: readonly IngressNode[]): void {
     const ids = new Set(listeners.filter(isServed).map(listenerIdOf));
     const ports = nodes.flatMap(({ name, taken = [] }) =>
       taken.flatMap(({ listener, place, why }) => (ids.has(listener) ? [`node ${name}: ${place}: ${why}`] : [])),

@@ -13,8 +13,8 @@ import {
 } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { edgeSwitchIn } from '../../../networking/proxy/edge-record.js';
-import { addressesAt, type EdgeNode, isOwnStatus } from '../../../networking/ingress/ingress-status.js';
+import { readIngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
+import { addressesAt, type IngressNode, isOwnStatus } from '../../../networking/ingress/ingress-status.js';
 import { servedClasses } from '../../../networking/ingress/served-classes.js';
 import { edgeClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import { type IngressClassItem, ingressClassFeed } from '../../../schemas/messages/ingress-feeds.js';
@@ -43,7 +43,7 @@ export class IngressController implements Controller {
   #context!: ControllerContext;
   #ingresses!: View<SeenIngress>;
   #classes!: View<IngressClassItem>;
-  #nodes!: View<EdgeNode>;
+  #nodes!: View<IngressNode>;
   #warnings: IngressWarnings | undefined;
 
   constructor(private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>) {}
@@ -89,7 +89,7 @@ export class IngressController implements Controller {
 
   async #makeClass(client: ResourceClient): Promise<Outcome> {
     const { records } = this;
-    if ((await edgeSwitchIn(records)) !== 'on') return again(LOOK_AGAIN_MS);
+    if ((await readIngressProxySetting(records)) !== 'on') return again(LOOK_AGAIN_MS);
     const isDefault = ({ defaultSince }: IngressClassItem) => defaultSince !== undefined;
     await makeOnce({ records, record: CLASS_RECORD, classes: this.#classes, isDefault, classOf: edgeClass }, client);
     return done;

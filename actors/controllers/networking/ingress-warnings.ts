@@ -4,9 +4,9 @@
  */
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { View } from '../../../runtime/views/view.js';
-import type { EdgeNode } from '../../../networking/ingress/ingress-status.js';
-import { ingressPlan } from '../../../networking/ingress/ingress-plan.js';
-import type { EdgeSecret, EdgeService } from '../../../networking/ingress/ingress-sources.js';
+import type { IngressNode } from '../../../networking/ingress/ingress-status.js';
+import { planIngresses } from '../../../networking/ingress/ingress-plan.js';
+import type { ParsedSecret, RoutedService } from '../../../networking/ingress/ingress-sources.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { secretsView, servicesView } from './edge-views.js';
@@ -18,8 +18,8 @@ export class IngressWarnings {
 
   private constructor(
     private readonly events: ControllerContext['events'],
-    private readonly services: View<EdgeService>,
-    private readonly secrets: View<EdgeSecret>,
+    private readonly services: View<RoutedService>,
+    private readonly secrets: View<ParsedSecret>,
     private readonly ends: readonly (() => void)[],
   ) {}
 
@@ -38,8 +38,8 @@ export class IngressWarnings {
     for (const end of this.ends) end();
   }
 
-  tell(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, nodes: View<EdgeNode>): void {
-    const { notes } = ingressPlan({
+  tell(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>): void {
+    const { notes } = planIngresses({
       ingresses: Array.from(ingresses.all(), ([key, { item }]) => [key, item] as const),
       classes,
       services: this.services,
@@ -64,7 +64,7 @@ export class IngressWarnings {
 }
 
 /** If no node serves Ingresses, returns a warning with the nodes' problems for each Ingress. */
-function unserved(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, nodes: View<EdgeNode>) {
+function unserved(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>) {
   const all = Array.from(nodes.all(), ([, node]) => node);
   const problems = all.flatMap(({ name, problem }) => (problem ? [`node ${name}: ${problem}`] : []));
   if (problems.length === 0 || all.some(({ serves }) => serves.length > 0)) return [];

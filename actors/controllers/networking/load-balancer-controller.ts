@@ -23,7 +23,7 @@ import {
   planBalancer,
   simulatedBalancerNode,
 } from '../../../networking/services/balancer-addresses.js';
-import { conditionsBesides } from '../../../schemas/addresses/balancer-pool.js';
+import { otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';
@@ -98,8 +98,8 @@ export class LoadBalancerController implements Controller {
       this.#say(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
       return again(yieldMs);
     }
-    const { addresses, hurdles } = this.#plan(service, service.isLocal ? await this.#servedBy(key) : undefined);
-    if (hurdles.length > 0) this.#warn(service, addresses.length > 0, hurdles);
+    const { addresses, obstacles } = this.#plan(service, service.isLocal ? await this.#servedBy(key) : undefined);
+    if (obstacles.length > 0) this.#warn(service, addresses.length > 0, obstacles);
     if (deepEqual(addresses, service.addresses)) return done;
     await this.#contention.assign(service, addresses, () => writeAddresses(client, service, addresses));
     await this.#services.fresh(); // The next Service must see which ports this one has.
@@ -112,7 +112,7 @@ export class LoadBalancerController implements Controller {
     const all = Array.from(this.#nodes.all(), ([, node]) => node);
     const real = all.filter(({ isSimulated }) => !isSimulated);
     const nodes = (real.length > 0 ? real : all).flatMap(({ serving }) => serving ?? []);
-    if (nodes.length === 0) return { addresses: [], hurdles: all.length > 0 ? [NO_NODE] : [] };
+    if (nodes.length === 0) return { addresses: [], obstacles: all.length > 0 ? [NO_NODE] : [] };
     return planBalancer(service, nodes, real.length > 0 ? this.#rivalsOf(service) : [], served);
   }
 
@@ -158,7 +158,7 @@ function writeAddresses(
       balancedService(key, now)
         ? {
             ...now.status,
-            ...(now.status?.conditions && { conditions: conditionsBesides(now) }),
+            ...(now.status?.conditions && { conditions: otherConditions(now) }),
             loadBalancer: ingress.length > 0 ? { ingress } : {},
           }
         : undefined,

@@ -2,10 +2,10 @@
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type IngressItem, ingressFeed } from '../../../schemas/messages/ingress-feeds.js';
-import { type EdgeNode, edgeNode } from '../../../networking/ingress/ingress-status.js';
+import { type IngressNode, toIngressNode } from '../../../networking/ingress/ingress-status.js';
 import type { KubeObject, Node } from '../../../schemas/meta/object.js';
 
-export const edgeNodesView: ViewSpec<EdgeNode> = { type: 'nodes', project: (node) => edgeNode(node as Node) };
+export const edgeNodesView: ViewSpec<IngressNode> = { type: 'nodes', project: (node) => toIngressNode(node as Node) };
 
 export interface SeenIngress {
   readonly uid: string;

@@ -17,13 +17,13 @@ import type { Node, ObjectKey } from '../../../schemas/meta/object.js';
 import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
 import {
   freeRange,
-  isInTheWay,
+  mustAvoidNetwork,
   NETWORKS_ANNOTATION,
   networksIn,
   type PodRanges,
   type Span,
   spanOf,
-  usualPodRanges,
+  defaultPodRanges,
 } from '../../../schemas/addresses/pod-ranges.js';
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.js';
 
@@ -77,7 +77,7 @@ export class NodeIpamController implements Controller {
   /** `seed` selects the first range, so that clusters that share a machine rarely collide. */
   constructor(
     seed: string,
-    private readonly ranges: PodRanges = usualPodRanges,
+    private readonly ranges: PodRanges = defaultPodRanges,
   ) {
     this.#paired = new PairedAddresses(seed);
     this.#next = ranges.isForAll ? 0 : Number.parseInt(hash('sha1', seed).slice(0, 8), 16);
@@ -118,7 +118,7 @@ export class NodeIpamController implements Controller {
   *#taken(): Iterable<Span> {
     for (const [, { ranges, networks }] of this.#nodes.all()) {
       yield* ranges;
-      yield* networks.filter((network) => isInTheWay(network, this.ranges));
+      yield* networks.filter((network) => mustAvoidNetwork(network, this.ranges));
     }
   }
 }

@@ -7,13 +7,13 @@ import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { type NodeRules, nodeRules } from '../../../networking/policies/node-rules.js';
-import { type NetworkPolicy, passagesOf, type PolicyPassages } from '../../../networking/policies/passages.js';
+import { type NetworkPolicy, compilePolicy, type CompiledPolicy } from '../../../networking/policies/compile-policy.js';
 import { policyPod, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
 import { SetMembers } from './set-members.js';
 
-export const policySpec: ViewSpec<PolicyPassages> = {
+export const policySpec: ViewSpec<CompiledPolicy> = {
   type: 'networkpolicies.networking.k8s.io',
-  project: (object) => passagesOf(object as NetworkPolicy),
+  project: (object) => compilePolicy(object as NetworkPolicy),
 };
 
 const podSpec: ViewSpec<PolicyPod> = {
@@ -33,7 +33,7 @@ export class ClusterPolicies {
   #isAllChanged = true;
 
   private constructor(
-    private readonly policies: View<PolicyPassages>,
+    private readonly policies: View<CompiledPolicy>,
     private readonly pods: View<PolicyPod>,
     private readonly namespaces: View<Labels>,
     private readonly wake: () => void,

@@ -51,7 +51,7 @@ export function imagePolicyWebhook(rules: ImagePolicy, post: PostReview, clock: 
     if (known) return known;
     const review = { kind: 'ImageReview', apiVersion: 'imagepolicy.k8s.io/v1alpha1', spec };
     const verdict = verdictIn(await post(review, TIMEOUT_MS));
-    answers.keep(question, verdict, verdict.isAllowed ? rules.allowedMs : rules.refusedMs);
+    answers.keep(question, verdict, verdict.isAllowed ? rules.allowTtlMs : rules.denyTtlMs);
     return verdict;
   };
   return {
@@ -67,7 +67,7 @@ export function imagePolicyWebhook(rules: ImagePolicy, post: PostReview, clock: 
         throw new ForbiddenError({ group: '', resource: 'pods', name: object.metadata.name }, why);
       };
       const verdict = await ask(specOf({ ...request, object })).catch(({ message }: Error) => {
-        if (!rules.letsInOnFailure) return refuse(message);
+        if (!rules.defaultAllow) return refuse(message);
         originator.annotate?.(`${AUDIT_PREFIX}failed-open`, 'true');
         return undefined;
       });

@@ -1,7 +1,7 @@
 /** PodTolerationRestriction: adds a namespace's default tolerations to its pods, and enforces its whitelist. */
 import type { TolerationRules } from '../../configuration/toleration-rules.js';
 import { StatusError } from '../../../schemas/errors.js';
-import { parseHastily } from '../../../schemas/encoding/parse-json.js';
+import { parseFast } from '../../../schemas/encoding/parse-json.js';
 import { qosClassOf } from '../../../schemas/kinds/pod/pod-qos.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject, Pod, Toleration } from '../../../schemas/meta/object.js';
@@ -26,7 +26,7 @@ const mistake = (why: string) => new StatusError(500, '', why);
 function saidBy(namespace: KubeObject | undefined, name: string): readonly Toleration[] | undefined {
   const text = namespace?.metadata.annotations?.[`${PREFIX}${name}`];
   if (text === undefined) return undefined;
-  const value = text === '' ? [] : parseHastily(Buffer.from(text));
+  const value = text === '' ? [] : parseFast(Buffer.from(text));
   if (Array.isArray(value) && value.every(isJsonObject)) return value as Toleration[];
   throw mistake(`the namespace annotation ${PREFIX}${name} is not a list of tolerations`);
 }

@@ -1,13 +1,13 @@
 /** Formats a node's ingress proxy status as text. Pure. */
-import type { EdgeAction, EdgeHost, EdgePath, EdgeServerName } from '../../../networking/proxy/edge-table.js';
-import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
+import type { ProxyAction, VirtualHost, PathMatch, ServerName } from '../../../networking/proxy/routing-table.js';
+import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { columnsOf } from '../../output/table.js';
 
 const ROWS_MAX = 200;
 const DAY_MS = 86_400_000;
 
-export function edgeLines(told: EdgeTold, nowMs: number): string[] {
+export function edgeLines(told: IngressProxyStatus, nowMs: number): string[] {
   const { node, places, taken, refused, notes, problem, changedAt } = told;
   const open = Object.values(places).flat();
   const facts: [string, string][] = [
@@ -36,7 +36,7 @@ export function edgeLines(told: EdgeTold, nowMs: number): string[] {
 }
 
 /** Lists each rule once, although the HTTP and HTTPS listeners both have it. */
-function hostRows(told: EdgeTold): string[][] {
+function hostRows(told: IngressProxyStatus): string[][] {
   const rows = new Map<string, string[]>();
   for (const { name, rules, otherwise } of hostsOf(told)) {
     const host = name || '(any other)';
@@ -47,13 +47,13 @@ function hostRows(told: EdgeTold): string[][] {
   return [...rows.values()];
 }
 
-const hostsOf = ({ listeners }: EdgeTold): readonly EdgeHost[] =>
+const hostsOf = ({ listeners }: IngressProxyStatus): readonly VirtualHost[] =>
   listeners.flatMap(({ serves }) => ('hosts' in serves ? serves.hosts : []));
 
-export const pathText = ({ kind, value }: EdgePath): string =>
+export const pathText = ({ kind, value }: PathMatch): string =>
   kind === 'prefix' ? value : `${value} (${kind === 'exact' ? 'exactly' : 'regular expression'})`;
 
-export function actionText({ pools }: Pick<EdgeTold, 'pools'>, action: EdgeAction): string {
+export function actionText({ pools }: Pick<IngressProxyStatus, 'pools'>, action: ProxyAction): string {
   if (action.kind === 'answer') return `${action.status}: ${action.reason}`;
   if (action.kind === 'redirect')
     return `${action.status} to ${action.location ?? `${action.scheme ?? ''}://${action.host ?? '…'}`}`;
@@ -68,8 +68,8 @@ export function actionText({ pools }: Pick<EdgeTold, 'pools'>, action: EdgeActio
     .join('; ');
 }
 
-function certificateRows({ listeners, certificates }: EdgeTold, nowMs: number): string[][] {
-  const names = listeners.flatMap(({ serves }): readonly EdgeServerName[] =>
+function certificateRows({ listeners, certificates }: IngressProxyStatus, nowMs: number): string[][] {
+  const names = listeners.flatMap(({ serves }): readonly ServerName[] =>
     serves.protocol === 'TLS' ? serves.names : [],
   );
   return names.flatMap(({ name, certificates: ids = [] }) =>
@@ -87,14 +87,14 @@ function endText(notAfter: string, nowMs: number): string {
 }
 
 /** Suggests a URL to open. Names under `localhost` resolve to this machine without DNS. */
-function openLines(told: EdgeTold): string[] {
+function openLines(told: IngressProxyStatus): string[] {
   const [listener] = told.listeners.filter(({ id, serves }) => serves.protocol === 'HTTP' && told.places[id]?.length);
   const place = listener && told.places[listener.id]![0];
   if (!place) return [];
   const port = place.endsWith(':80') ? '' : place.slice(place.lastIndexOf(':'));
   const served = hostsOf(told).filter(({ rules }) => rules.length > 0);
   const own = served.find(({ name }) => name === '' || name === 'localhost' || name.endsWith('.localhost'));
-  const path = ({ rules }: EdgeHost) =>
+  const path = ({ rules }: VirtualHost) =>
     rules.some(({ path: { value } }) => value === '/') ? '/' : rules[0]!.path.value;
   const isLocal = place.startsWith('127.');
   if (own) {

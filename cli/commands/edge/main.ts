@@ -2,7 +2,7 @@
  * `troupe edge`: shows the ingress proxy's routes and request log, and traces URLs. It queries nodes through the API.
  */
 import { text } from 'node:stream/consumers';
-import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
+import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { withClient } from '../network/main.js';
@@ -50,8 +50,8 @@ export async function traceEdge(asked: string, options: EdgeOptions & { readonly
   });
 }
 
-const toldEdge = (client: ClusterClient, node: string | undefined): Promise<EdgeTold> =>
-  askNodes(client, node, (proxy) => client.get<EdgeTold>(`${proxy}/edge`));
+const toldEdge = (client: ClusterClient, node: string | undefined): Promise<IngressProxyStatus> =>
+  askNodes(client, node, (proxy) => client.get<IngressProxyStatus>(`${proxy}/edge`));
 
 /** Queries `node`, or else the first node that runs the proxy: all nodes serve the same routes. */
 async function askNodes<Told>(

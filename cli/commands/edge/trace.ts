@@ -1,7 +1,7 @@
 /** Works out which rule matches a URL and why, as the node's proxy would. Pure. */
-import type { EdgeAction, EdgeListener } from '../../../networking/proxy/edge-table.js';
-import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
-import { type EdgeRoute, routeOf } from '../../../networking/proxy/find-route.js';
+import type { ProxyAction, ProxyListener } from '../../../networking/proxy/routing-table.js';
+import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
+import { type MatchedRoute, findRoute } from '../../../networking/proxy/find-route.js';
 import { actionText, pathText } from './edge-view.js';
 
 interface Step {
@@ -16,12 +16,12 @@ export interface UrlTrace {
   readonly outcome: string;
 }
 
-export function traceUrl(told: EdgeTold, url: URL, method: string): UrlTrace {
+export function traceUrl(told: IngressProxyStatus, url: URL, method: string): UrlTrace {
   const port = Number(url.port) || (url.protocol === 'https:' ? 443 : 80);
   const listener = told.listeners.find(({ id }) => told.places[id]?.some((place) => place.endsWith(`:${port}`)));
   if (!listener) return { steps: [noListener(told, port)], outcome: 'It fails: connection refused.' };
   const listens: Step = { about: 'port', says: `node ${told.node} listens on ${told.places[listener.id]!.join(', ')}` };
-  const route = routeOf(
+  const route = findRoute(
     { ...told, certificates: {} },
     {
       port: listener.port,
@@ -36,7 +36,7 @@ export function traceUrl(told: EdgeTold, url: URL, method: string): UrlTrace {
   return withAction(told, listener, route.action, steps);
 }
 
-function noListener({ node, taken, listeners, places, problem }: EdgeTold, port: number): Step {
+function noListener({ node, taken, listeners, places, problem }: IngressProxyStatus, port: number): Step {
   const inUse = taken.find(({ place }) => place.endsWith(`:${port}`));
   const open = listeners.flatMap(({ id }) => places[id] ?? []).join(' and ');
   return {
@@ -48,7 +48,7 @@ function noListener({ node, taken, listeners, places, problem }: EdgeTold, port:
   };
 }
 
-function hostStep({ host }: EdgeRoute, { hostname }: URL): Step {
+function hostStep({ host }: MatchedRoute, { hostname }: URL): Step {
   if (!host)
     return {
       about: 'host',
@@ -64,7 +64,7 @@ function hostStep({ host }: EdgeRoute, { hostname }: URL): Step {
   };
 }
 
-function ruleSteps({ host, rule }: EdgeRoute, { pathname }: URL): Step[] {
+function ruleSteps({ host, rule }: MatchedRoute, { pathname }: URL): Step[] {
   if (!host) return [];
   if (rule) return [{ about: 'path', says: `${pathname} matches ${pathText(rule.path)} in ${rule.source}` }];
   if (host.otherwise) return [{ about: 'path', says: `no rule matches ${pathname}, so the default backend is used` }];
@@ -80,7 +80,12 @@ function ruleSteps({ host, rule }: EdgeRoute, { pathname }: URL): Step[] {
   ];
 }
 
-function withAction(told: EdgeTold, { serves }: EdgeListener, action: EdgeAction, steps: readonly Step[]): UrlTrace {
+function withAction(
+  told: IngressProxyStatus,
+  { serves }: ProxyListener,
+  action: ProxyAction,
+  steps: readonly Step[],
+): UrlTrace {
   if (action.kind === 'redirect') {
     const why = serves.protocol === 'HTTP' && action.scheme === 'https' ? ', because the host has a certificate' : '';
     return {

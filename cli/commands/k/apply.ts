@@ -2,7 +2,7 @@
  * `apply`: creates or updates objects from manifests. It also maintains kubectl's last-applied-configuration
  * annotation, so that it can be used interchangeably with client-side `kubectl apply`.
  */
-import { remembering } from '../../../schemas/apply/last-applied.js';
+import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import { ServerError } from '../../../client/cluster-client.js';
 import { ManifestError, type ManifestTarget, targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
@@ -39,5 +39,5 @@ export async function apply(session: Session, { filename, dryRun, namespace }: A
 function appliedAs(object: ApiObject, { namespace }: ManifestTarget): ApiObject {
   const { managedFields: _, annotations = {}, ...metadata } = object.metadata;
   const applied = { ...object, metadata: { ...metadata, annotations, ...(namespace ? { namespace } : {}) } };
-  return remembering(applied, applied);
+  return setLastApplied(applied, applied);
 }

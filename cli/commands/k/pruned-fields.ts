@@ -4,7 +4,7 @@ import { EMPTY, type FieldSet, fieldSet, LEAF, union } from '../../../schemas/ap
 import { valuesOf } from '../../../schemas/apply/kind-fields.js';
 import { lastApplied } from '../../../schemas/apply/last-applied.js';
 import { merged } from '../../../schemas/apply/merge.js';
-import { isFields, partsOf } from '../../../schemas/apply/values.js';
+import { isFields, childrenOf } from '../../../schemas/apply/values.js';
 import { UNKNOWN_VALUE } from '../../../schemas/custom/ownership.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { ValueSchema } from '../../../schemas/meta/value-schema.js';
@@ -46,9 +46,9 @@ function excludedFrom(
   isExclusive: boolean,
 ): FieldSet | undefined {
   if (isExclusive && isFields(live) && isFields(next) && merged(live, next, values) === live) return undefined;
-  const applied = new Map([...partsOf(next, values)].map(([element, part]) => [element, part]));
+  const applied = new Map([...childrenOf(next, values)].map(([element, part]) => [element, part]));
   const fields = new Map<string, FieldSet>();
-  for (const [element, part, schema] of partsOf(live, values)) {
+  for (const [element, part, schema] of childrenOf(live, values)) {
     const isField = element.startsWith('f:');
     if (!applied.has(element)) {
       if (isExclusive && isField) fields.set(element, LEAF);

@@ -1,7 +1,7 @@
 /** Server-side apply of one object, which may have been created by client-side apply. */
 import { EMPTY, union } from '../../../schemas/apply/field-set.js';
 import { valuesOf } from '../../../schemas/apply/kind-fields.js';
-import { type ManagedEntry, textOfManaged } from '../../../schemas/apply/managed-fields.js';
+import { type ManagedEntry, serializeManagedFields } from '../../../schemas/apply/managed-fields.js';
 import { merged } from '../../../schemas/apply/merge.js';
 import { withoutFields } from '../../../schemas/apply/remove-fields.js';
 import { UNKNOWN_VALUE } from '../../../schemas/custom/ownership.js';
@@ -90,7 +90,7 @@ function withManagers(
   managers: readonly ManagedEntry[],
 ): Promise<ApiObject> {
   const body = [
-    { op: 'add', path: '/metadata/managedFields', value: JSON.parse(textOfManaged(managers)) as unknown },
+    { op: 'add', path: '/metadata/managedFields', value: JSON.parse(serializeManagedFields(managers)) as unknown },
     { op: 'replace', path: '/metadata/resourceVersion', value: metadata.resourceVersion },
   ];
   const query = { fieldManager: MANAGER };

@@ -4,7 +4,7 @@
  * when it migrates from client-side to server-side apply.
  */
 import { difference, EMPTY, type FieldSet, fieldSet, isEmpty, union } from '../../../schemas/apply/field-set.js';
-import { idOf, type ManagedEntry, managedOfSent } from '../../../schemas/apply/managed-fields.js';
+import { idOf, type ManagedEntry, readClientManagedFields } from '../../../schemas/apply/managed-fields.js';
 import type { PrunedFields } from './pruned-fields.js';
 import type { ApiObject } from '../../../client/session.js';
 
@@ -17,7 +17,7 @@ export function transferOwnership(
   { dropped, excluded }: PrunedFields,
   applier: ManagedEntry,
 ): readonly ManagedEntry[] | undefined {
-  const entries = managedOfSent(metadata.managedFields ?? []);
+  const entries = readClientManagedFields(metadata.managedFields ?? []);
   if (!entries) return undefined;
   const own = entries.find((entry) => idOf(entry) === idOf(applier)) ?? applier;
   const before = entries.filter((entry) => entry !== own);

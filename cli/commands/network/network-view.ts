@@ -1,12 +1,12 @@
 /** Formats a node's network status and connection traces as text. */
-import type { Front } from '../../../networking/services/fronts.js';
-import { frontsToldMax, type NetworkTold } from '../../../networking/services/network-told.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
+import { reportedFrontendsMax, type NetworkStatus } from '../../../networking/services/network-status.js';
 import { columnsOf } from '../../output/table.js';
 import type { Step, Trace } from './trace.js';
 
 const endsShownMax = 3;
 
-export function networkLines(told: NetworkTold): string[] {
+export function networkLines(told: NetworkStatus): string[] {
   const { node, driver, rules, zone, addresses, pods, services, routes, joinedPods, problem, changedAt, taken } = told;
   const facts: [string, string | undefined][] = [
     [
@@ -25,7 +25,7 @@ export function networkLines(told: NetworkTold): string[] {
   return [...shown, '', ...frontLines(told)];
 }
 
-function frontLines({ fronts, frontsInAll }: NetworkTold): string[] {
+function frontLines({ fronts, frontsInAll }: NetworkStatus): string[] {
   if (fronts.length === 0) return ['No Service addresses on this node.'];
   const rows = fronts
     .map(({ service, front }) => [
@@ -35,14 +35,14 @@ function frontLines({ fronts, frontsInAll }: NetworkTold): string[] {
       endsText(front),
     ])
     .sort(([a = '', , one = ''], [b = '', , other = '']) => (`${a} ${one}` < `${b} ${other}` ? -1 : 1));
-  const left = fronts.length < frontsToldMax ? 0 : frontsInAll - fronts.length;
+  const left = fronts.length < reportedFrontendsMax ? 0 : frontsInAll - fronts.length;
   return [
     ...columnsOf([['SERVICE', 'KIND', 'ADDRESS', 'LEADS TO'], ...rows]),
     ...(left > 0 ? [`… and ${left} more; use -n to select a namespace`] : []),
   ];
 }
 
-function endsText({ ends, whenEmpty, affinitySeconds, sources }: Front): string {
+function endsText({ ends, whenEmpty, affinitySeconds, sources }: Frontend): string {
   if (ends.length === 0) return whenEmpty === 'refuse' ? 'no endpoints: rejected' : 'no local endpoints: dropped';
   const shown = ends.slice(0, endsShownMax).map(({ address, port }) => `${address}:${port}`);
   const more = ends.length > endsShownMax ? [`${ends.length - endsShownMax} more`] : [];

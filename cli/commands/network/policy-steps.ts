@@ -2,7 +2,7 @@
 import { gatewayOf } from '../../../node-agent/network/pod-range.js';
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Pod } from '../../../schemas/meta/object.js';
-import type { End } from '../../../networking/services/chosen-ends.js';
+import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 import { policyPod } from '../../../networking/policies/pod-sets.js';
 import { type Connection, isLetPass, judgedPolicies, type Way } from './policy-verdict.js';
 import { ruleLines, wayWords } from './policy-words.js';
@@ -12,18 +12,22 @@ import { endText, podWith, type TraceFacts } from './trace-facts.js';
 export interface PolicySteps {
   readonly steps: readonly Step[];
   /** The endpoints that policies allow the client to reach. */
-  readonly open: readonly End[];
+  readonly open: readonly ServiceEndpoint[];
   /** The endpoints whose policies may block the client's node, so that a failed probe from that node proves nothing. */
-  readonly closedToNode: readonly End[];
+  readonly closedToNode: readonly ServiceEndpoint[];
 }
 
 /** The result for one endpoint. Endpoints with the same result share a step. */
-type Finding = Omit<Step, 'about' | 'says'> & { readonly way: Way; readonly says: string; readonly end: End };
+type Finding = Omit<Step, 'about' | 'says'> & {
+  readonly way: Way;
+  readonly says: string;
+  readonly end: ServiceEndpoint;
+};
 
 const NAMED_MAX = 3;
 const WAYS: readonly Way[] = ['out', 'in'];
 
-export function policySteps(facts: TraceFacts, ends: readonly End[], protocol: string): PolicySteps {
+export function policySteps(facts: TraceFacts, ends: readonly ServiceEndpoint[], protocol: string): PolicySteps {
   const findings = WAYS.flatMap((way) => ends.flatMap((end) => findingOf(facts, way, end, protocol) ?? []));
   const alike = Map.groupBy(findings, ({ end: _end, ...said }) => JSON.stringify(said));
   const steps = [...alike.values()].map((group): Step => {
@@ -32,7 +36,8 @@ export function policySteps(facts: TraceFacts, ends: readonly End[], protocol: s
     const more = group.length > NAMED_MAX ? ` and ${group.length - NAMED_MAX} more` : '';
     return { about: wayWords[way], says: `to ${names.join(', ')}${more}: ${says}`, ...rest };
   });
-  const isElsewhere = ({ address }: End) => podWith(facts, address)?.spec?.nodeName !== facts.client.spec?.nodeName;
+  const isElsewhere = ({ address }: ServiceEndpoint) =>
+    podWith(facts, address)?.spec?.nodeName !== facts.client.spec?.nodeName;
   return {
     steps,
     open: ends.filter((end) => !findings.some((one) => one.end === end && one.remedy)),
@@ -41,7 +46,7 @@ export function policySteps(facts: TraceFacts, ends: readonly End[], protocol: s
 }
 
 /** Returns undefined if no policy applies in that direction. */
-function findingOf(facts: TraceFacts, way: Way, end: End, protocol: string): Finding | undefined {
+function findingOf(facts: TraceFacts, way: Way, end: ServiceEndpoint, protocol: string): Finding | undefined {
   const { client, policies } = facts;
   const server = podWith(facts, end.address);
   const connection: Connection = {
@@ -67,7 +72,7 @@ function findingOf(facts: TraceFacts, way: Way, end: End, protocol: string): Fin
 }
 
 /** A dual-stack pod connects from its address in the endpoint's IP family. */
-const addressFor = ({ status }: Pod, { address }: End): string =>
+const addressFor = ({ status }: Pod, { address }: ServiceEndpoint): string =>
   status?.podIPs?.find(({ ip }) => ip?.includes(':') === address.includes(':'))?.ip ?? status?.podIP ?? '';
 
 function whyAlwaysOpen(facts: TraceFacts, { from, to }: Connection, server: Pod | undefined): string | undefined {

@@ -4,7 +4,7 @@
  */
 import { parseIp } from '../../../schemas/go/ip-address.js';
 import { type Labels, matchesSelector } from '../../../schemas/meta/label-selector.js';
-import { type NetworkPolicy, type Passage, passagesOf } from '../../../networking/policies/passages.js';
+import { type NetworkPolicy, type AllowRule, compilePolicy } from '../../../networking/policies/compile-policy.js';
 import { elementsOf, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
 
 export type Way = 'in' | 'out';
@@ -50,7 +50,7 @@ export interface JudgedPolicy {
 export function judgedPolicies(known: KnownPolicies, way: Way, connection: Connection): readonly JudgedPolicy[] {
   const { pod } = way === 'in' ? connection.to : connection.from;
   const limits = (policy: NetworkPolicy) => {
-    const { namespace, selector, [way]: passages } = passagesOf(policy);
+    const { namespace, selector, [way]: passages } = compilePolicy(policy);
     return passages !== undefined && namespace === pod?.namespace && matchesSelector(selector, pod.labels);
   };
   return known.policies.filter(limits).map((policy) => {
@@ -80,13 +80,13 @@ function withOnly(policy: NetworkPolicy, way: Way, { peers, ports }: Rule): Netw
 }
 
 function letsPass(policy: NetworkPolicy, way: Way, connection: Connection, namespaces: KnownPolicies['namespaces']) {
-  const { sets, [way]: passages = [] } = passagesOf(policy);
+  const { sets, [way]: passages = [] } = compilePolicy(policy);
   const { to, protocol, port } = connection;
   const other = way === 'in' ? connection.from : to;
   const isIn = (set: PodSet | undefined, { pod }: Side, element: string) =>
     set !== undefined && pod !== undefined && elementsOf(set, pod, namespaces.get(pod.namespace)).includes(element);
   return passages.some(
-    ({ pods, ranges, ports, ends }: Passage) =>
+    ({ pods, ranges, ports, ends }: AllowRule) =>
       (pods === undefined || isIn(sets.get(pods), other, other.address)) &&
       (ranges === undefined || ranges.some((range) => hasAddress(range, other.address))) &&
       (ports === undefined || (ports.protocol === protocol && ports.ranges.some((range) => hasPort(range, port)))) &&

@@ -2,10 +2,10 @@
 import type { EndpointSlice } from '../../../schemas/kinds/networking/endpoint-slice.js';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
-import type { End } from '../../../networking/services/chosen-ends.js';
-import type { NetworkTold } from '../../../networking/services/network-told.js';
+import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
+import type { NetworkStatus } from '../../../networking/services/network-status.js';
 import { enforcesPolicies } from '../../../networking/policies/enforcement.js';
-import type { NetworkPolicy } from '../../../networking/policies/passages.js';
+import type { NetworkPolicy } from '../../../networking/policies/compile-policy.js';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import type { AskedService } from './asked-service.js';
 import type { KnownPolicies } from './policy-verdict.js';
@@ -20,7 +20,7 @@ export interface TraceFacts {
   /** The pods in the Service's namespace. */
   readonly pods: readonly Pod[];
   /** The network status of the client's node. Undefined if that node does not route Service addresses. */
-  readonly node?: NetworkTold | undefined;
+  readonly node?: NetworkStatus | undefined;
   readonly policies: TracedPolicies;
 }
 
@@ -100,7 +100,7 @@ export const podWith = ({ pods }: TraceFacts, address: string): Pod | undefined 
   );
 
 /** Formats `db-0 (10.200.0.3:5432)`, or just the address if no pod has it. */
-export function endText(facts: TraceFacts, { address, port }: End): string {
+export function endText(facts: TraceFacts, { address, port }: ServiceEndpoint): string {
   const pod = podWith(facts, address);
   return pod ? `${pod.metadata.name} (${address}:${port})` : `${address}:${port}`;
 }
@@ -114,6 +114,6 @@ export function toldBy(
   client: ClusterClient,
   node: string,
   query: Readonly<Record<string, string | undefined>>,
-): Promise<NetworkTold | undefined> {
-  return found(client.get<NetworkTold>(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/network`, query));
+): Promise<NetworkStatus | undefined> {
+  return found(client.get<NetworkStatus>(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/network`, query));
 }

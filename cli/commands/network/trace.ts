@@ -1,7 +1,7 @@
 /** Traces a connection from a pod to a Service step by step, until it succeeds or fails. Pure. */
 import type { Service } from '../../../schemas/meta/object.js';
-import type { End } from '../../../networking/services/chosen-ends.js';
-import type { Front } from '../../../networking/services/fronts.js';
+import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
 import { whyNobodyServes } from './missing-ends.js';
 import { type PolicySteps, policySteps } from './policy-steps.js';
 import { endText, type TraceFacts } from './trace-facts.js';
@@ -127,7 +127,7 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
     return ended('no answer', { about: 'rule', says: `${where} does not route Service addresses`, remedy });
   }
   const address = service.spec?.clusterIP;
-  const isMeant = ({ front }: { front: Front }) =>
+  const isMeant = ({ front }: { front: Frontend }) =>
     front.address === address && front.port === port && front.protocol === protocol;
   const front = node.fronts.find(isMeant)?.front;
   if (!front || node.problem) {
@@ -147,7 +147,7 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
   );
 }
 
-function unserved({ whenEmpty }: Front, where: string): [Trace['outcome'], Step] {
+function unserved({ whenEmpty }: Frontend, where: string): [Trace['outcome'], Step] {
   if (whenEmpty === 'refuse')
     return [
       'refused',
@@ -165,7 +165,7 @@ function unserved({ whenEmpty }: Front, where: string): [Trace['outcome'], Step]
  */
 function tracePolicies(
   facts: TraceFacts,
-  { ends, protocol }: { readonly ends: readonly End[]; readonly protocol: string },
+  { ends, protocol }: { readonly ends: readonly ServiceEndpoint[]; readonly protocol: string },
   next: (judged: PolicySteps) => Trace,
 ): Trace {
   const judged = policySteps(facts, ends, protocol);
@@ -176,8 +176,8 @@ function tracePolicies(
     : trace;
 }
 
-function traceAnswers(facts: TraceFacts, { protocol }: Front, { open, closedToNode }: PolicySteps): Trace {
-  const isAmong = (ends: readonly End[], one: End) =>
+function traceAnswers(facts: TraceFacts, { protocol }: Frontend, { open, closedToNode }: PolicySteps): Trace {
+  const isAmong = (ends: readonly ServiceEndpoint[], one: ServiceEndpoint) =>
     ends.some(({ address, port }) => address === one.address && port === one.port);
   const tried = (facts.node?.tried ?? []).filter((one) => isAmong(open, one));
   const own = tried.filter((one) => one.outcome !== 'is silent' || !isAmong(closedToNode, one));

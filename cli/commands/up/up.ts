@@ -13,7 +13,7 @@ import { fileLogger } from '../../../server/process/file-logger.js';
 import { keepMachine, keptMachine } from '../../../server/node/kept-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
-import type { EdgeSwitch } from '../../../networking/proxy/edge-record.js';
+import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { sayNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
@@ -39,7 +39,7 @@ export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag,
   readonly authorizationMode?: AuthorizationMode;
   readonly encryptionConfig?: string;
   readonly network?: NetworkSwitch;
-  readonly edge?: EdgeSwitch;
+  readonly edge?: IngressProxySetting;
   readonly serviceCidr?: string;
   readonly kubeconfigMerge?: boolean;
   /** Run the cluster in the background, and exit once it is ready. */

@@ -1,11 +1,11 @@
 /** The annotations that restrict access to an Ingress. If one cannot be enforced, the Ingress rejects all requests. */
-import type { EdgeFilters } from '../../proxy/edge-filters.js';
+import type { ProxyFilters } from '../../proxy/proxy-filters.js';
 import type { AnnotationValues } from './annotation-values.js';
 import { type ClientCertificateSettings, clientCertificateSettings } from './client-certificate-settings.js';
 import { type ForwardAuthSettings, forwardAuthSettings } from './forward-auth-settings.js';
 
 export interface AccessSettings {
-  readonly filters: Pick<EdgeFilters, 'allowedSources' | 'deniedSources' | 'satisfiesAny'>;
+  readonly filters: Pick<ProxyFilters, 'allowedSources' | 'deniedSources' | 'satisfiesAny'>;
   readonly login?: { readonly secret: string; readonly realm: string } | undefined;
   readonly forwardAuth?: ForwardAuthSettings | undefined;
   readonly clientCertificate?: ClientCertificateSettings | undefined;
@@ -20,7 +20,7 @@ export function accessSettings(values: AnnotationValues): AccessSettings {
   const denied = values.ranges('denylist-source-range');
   // An empty list is usually a forgotten template value. ingress-nginx denies all requests too.
   for (const name of SOURCE_RANGES.filter((one) => values.names.includes(one) && values.text(one) === undefined))
-    if (name === 'denylist-source-range' || !allowed) values.flaw(name, 'is empty');
+    if (name === 'denylist-source-range' || !allowed) values.reject(name, 'is empty');
   const satisfiesAny = values.oneOf('satisfy', ['all', 'any']) === 'any';
   const isForAll = !satisfiesAny && allowed?.includes('0.0.0.0/0') && allowed.includes('::/0');
   return {
@@ -42,7 +42,7 @@ function loginOf(values: AnnotationValues): AccessSettings['login'] {
   values.requireFor('auth-type', LOGIN_DETAILS);
   if (!values.oneOf('auth-type', ['basic'])) return undefined;
   const secret = values.token('auth-secret');
-  if (!secret) return values.flaw('auth-secret', 'must name a Secret');
+  if (!secret) return values.reject('auth-secret', 'must name a Secret');
   values.oneOf('auth-secret-type', ['auth-file', 'auth-map']); // The format is detected from the Secret's keys.
   const realm = values.text('auth-realm')?.replace(/^"(.*)"$/, '$1') || 'Authentication Required';
   return { secret, realm: realm.replaceAll(/[^ -~]/g, '?') };

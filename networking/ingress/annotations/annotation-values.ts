@@ -1,14 +1,14 @@
 /** Parses the annotations of one Ingress as ingress-nginx does. An invalid value is recorded and treated as absent. */
 import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { encodeNonAscii } from '../../proxy/canonical-path.js';
-import { isFieldName, isLine, isToken } from '../../proxy/edge-texts.js';
+import { isFieldName, isLine, isToken } from '../../proxy/safe-strings.js';
 import { readTemplate } from './template-variables.js';
 
 const SIZE_UNITS = { '': 1, k: 1_024, m: 1_024 ** 2, g: 1_024 ** 3 } as const;
 
 export class AnnotationValues {
   /** The problem with each invalid annotation, phrased to follow its name. */
-  readonly flaws = new Map<string, string>();
+  readonly problems = new Map<string, string>();
 
   constructor(private readonly values: Readonly<Record<string, string>> = {}) {}
 
@@ -16,14 +16,14 @@ export class AnnotationValues {
     return Object.keys(this.values);
   }
 
-  flaw(name: string, why: string): undefined {
-    this.flaws.set(name, why);
+  reject(name: string, why: string): undefined {
+    this.problems.set(name, why);
   }
 
   /** Records a problem for each of `names` that is set without the annotation `needed`. */
   requireFor(needed: string, names: readonly string[]): void {
     if (this.text(needed) !== undefined) return;
-    for (const name of names) if (this.text(name) !== undefined) this.flaw(name, `has no effect without ${needed}`);
+    for (const name of names) if (this.text(name) !== undefined) this.reject(name, `has no effect without ${needed}`);
   }
 
   /** Trimmed; undefined if it is empty. */
@@ -34,13 +34,15 @@ export class AnnotationValues {
   /** Printable ASCII. */
   line(name: string): string | undefined {
     const text = this.text(name);
-    return text === undefined || isLine(text) ? text : this.flaw(name, 'contains line breaks or non-ASCII characters');
+    return text === undefined || isLine(text)
+      ? text
+      : this.reject(name, 'contains line breaks or non-ASCII characters');
   }
 
   /** One word of printable ASCII. */
   token(name: string): string | undefined {
     const text = this.text(name);
-    return text === undefined || isToken(text) ? text : this.flaw(name, 'contains spaces or non-ASCII characters');
+    return text === undefined || isToken(text) ? text : this.reject(name, 'contains spaces or non-ASCII characters');
   }
 
   /** A list separated by commas or whitespace. */
@@ -56,14 +58,14 @@ export class AnnotationValues {
     const wrong = names?.find((one) => !isFieldName(one));
     return wrong === undefined
       ? names
-      : this.flaw(name, `contains ${JSON.stringify(wrong)}, which is not a valid name`);
+      : this.reject(name, `contains ${JSON.stringify(wrong)}, which is not a valid name`);
   }
 
   /** CIDRs or single addresses, as canonical CIDRs. */
   ranges(name: string): readonly string[] | undefined {
     const ranges = this.list(name)?.map((text) => ({ text, range: canonicalRange(text) }));
     const wrong = ranges?.find(({ range }) => range === undefined);
-    if (wrong) return this.flaw(name, `contains ${JSON.stringify(wrong.text)}, which is not an IP address or CIDR`);
+    if (wrong) return this.reject(name, `contains ${JSON.stringify(wrong.text)}, which is not an IP address or CIDR`);
     return ranges?.map(({ range }) => range!);
   }
 
@@ -73,7 +75,7 @@ export class AnnotationValues {
     if (text === undefined) return undefined;
     const encoded = encodeNonAscii(text);
     const read = isToken(encoded) ? readTemplate(encoded) : { flaw: 'contains control characters' };
-    return typeof read === 'string' ? read : this.flaw(name, read.flaw);
+    return typeof read === 'string' ? read : this.reject(name, read.flaw);
   }
 
   /** Like Go's `strconv.ParseBool`, but case-insensitive. */
@@ -81,14 +83,14 @@ export class AnnotationValues {
     const text = this.text(name);
     if (text === undefined) return undefined;
     if (/^(?:1|t|true)$/i.test(text)) return true;
-    return /^(?:0|f|false)$/i.test(text) ? false : this.flaw(name, 'must be "true" or "false"');
+    return /^(?:0|f|false)$/i.test(text) ? false : this.reject(name, 'must be "true" or "false"');
   }
 
   /** A non-negative integer, capped at `most`. Seconds may be written as `60s`. */
   number(name: string, most: number): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
-    if (!/^\+?\d+s?$/.test(text)) return this.flaw(name, 'must be a whole number, such as "60"');
+    if (!/^\+?\d+s?$/.test(text)) return this.reject(name, 'must be a whole number, such as "60"');
     return Math.min(Number.parseInt(text, 10), most);
   }
 
@@ -97,7 +99,7 @@ export class AnnotationValues {
     const text = this.text(name)?.toLowerCase();
     if (text === undefined) return undefined;
     const [, count, unit = ''] = /^(\d+)([kmg]?)$/.exec(text) ?? [];
-    if (count === undefined) return this.flaw(name, 'must be a size such as "512k", "8m" or "1g"');
+    if (count === undefined) return this.reject(name, 'must be a size such as "512k", "8m" or "1g"');
     return Math.min(Number(count) * SIZE_UNITS[unit as keyof typeof SIZE_UNITS], Number.MAX_SAFE_INTEGER);
   }
 
@@ -105,7 +107,7 @@ export class AnnotationValues {
     const text = this.text(name)?.toLowerCase();
     if (text === undefined) return undefined;
     const found = values.find((value) => value.toLowerCase() === text);
-    return found ?? this.flaw(name, `must be ${values.length > 1 ? 'one of ' : ''}${values.join(', ')}`);
+    return found ?? this.reject(name, `must be ${values.length > 1 ? 'one of ' : ''}${values.join(', ')}`);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The canary annotations, which give an Ingress a share of the requests for another Ingress's paths. */
-import { isFieldName } from '../../proxy/edge-texts.js';
+import { isFieldName } from '../../proxy/safe-strings.js';
 import type { AnnotationValues } from './annotation-values.js';
 
 export interface CanarySettings {
@@ -41,5 +41,5 @@ export function canarySettings(values: AnnotationValues): CanarySettings | undef
 
 function nameOf(values: AnnotationValues, name: string): string | undefined {
   const text = values.token(name);
-  return text === undefined || isFieldName(text) ? text : values.flaw(name, 'is not a valid header or cookie name');
+  return text === undefined || isFieldName(text) ? text : values.reject(name, 'is not a valid header or cookie name');
 }

@@ -1,11 +1,11 @@
 /** The `auth-tls-*` annotations: client certificate authentication for the hosts of an Ingress. */
-import type { EdgeClientCertificate } from '../../proxy/edge-filters.js';
+import type { ClientCertificateFilter } from '../../proxy/proxy-filters.js';
 import type { AnnotationValues } from './annotation-values.js';
 
 export interface ClientCertificateSettings {
   /** The Secret with `ca.crt` and, optionally, `ca.crl`. */
   readonly secret: string;
-  readonly check: EdgeClientCertificate;
+  readonly check: ClientCertificateFilter;
 }
 
 const DETAILS = ['auth-tls-match-cn', 'auth-tls-error-page', 'auth-tls-pass-certificate-to-upstream'];
@@ -17,16 +17,18 @@ export function clientCertificateSettings(values: AnnotationValues): ClientCerti
   const verify = values.oneOf('auth-tls-verify-client', ['on', 'off', 'optional', 'optional_no_ca']);
   const subject = values.line('auth-tls-match-cn');
   if (verify === 'off')
-    return subject ? values.flaw('auth-tls-match-cn', 'cannot match while auth-tls-verify-client is "off"') : undefined;
+    return subject
+      ? values.reject('auth-tls-match-cn', 'cannot match while auth-tls-verify-client is "off"')
+      : undefined;
   const secret = values.token('auth-tls-secret');
   if (!secret) {
-    if (verify || subject) return values.flaw('auth-tls-secret', 'must name a Secret with ca.crt');
+    if (verify || subject) return values.reject('auth-tls-secret', 'must name a Secret with ca.crt');
     values.requireFor('auth-tls-secret', DETAILS);
     return undefined;
   }
   const errorPage = values.template('auth-tls-error-page');
   if (errorPage && !/^https?:\/\//.test(errorPage))
-    return values.flaw('auth-tls-error-page', 'must be an absolute URL');
+    return values.reject('auth-tls-error-page', 'must be an absolute URL');
   return {
     secret,
     check: {

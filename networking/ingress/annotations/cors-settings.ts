@@ -1,5 +1,5 @@
 /** The CORS annotations. The defaults are those of ingress-nginx. */
-import type { EdgeCors } from '../../proxy/edge-filters.js';
+import type { CorsPolicy } from '../../proxy/proxy-filters.js';
 import type { AnnotationValues } from './annotation-values.js';
 
 export const corsAnnotations = [
@@ -29,7 +29,7 @@ const MAX_AGE_S = 1_728_000;
 const SECONDS_MAX = 2 ** 31 - 1;
 const ORIGIN = /^(?:\*|null|[a-z][a-z\d+.-]*:\/\/(?:(?:\*\.)?[\w.-]+|\[[\d.:a-f]+\])(?::\d+)?)$/i;
 
-export function corsSettings(values: AnnotationValues): EdgeCors | undefined {
+export function corsSettings(values: AnnotationValues): CorsPolicy | undefined {
   values.requireFor('enable-cors', corsAnnotations);
   if (!values.flag('enable-cors')) return undefined;
   const exposed = values.fieldNames('cors-expose-headers');
@@ -50,7 +50,7 @@ function originsOf(values: AnnotationValues): readonly string[] {
   if (origins.includes('*') || origins.includes('$http_origin')) return ['*'];
   const wrong = origins.find((origin) => !ORIGIN.test(origin));
   if (wrong !== undefined)
-    values.flaw(
+    values.reject(
       'cors-allow-origin',
       `contains ${JSON.stringify(wrong)}, which is not an origin such as https://a.example`,
     );
@@ -59,4 +59,4 @@ function originsOf(values: AnnotationValues): readonly string[] {
 
 /** True by default, but not if the value is invalid, such as "no". */
 const allowsCredentials = (values: AnnotationValues): boolean =>
-  values.flag('cors-allow-credentials') ?? !values.flaws.has('cors-allow-credentials');
+  values.flag('cors-allow-credentials') ?? !values.problems.has('cors-allow-credentials');

@@ -2,7 +2,7 @@
  * Annotations of other Ingress controllers. Troupe applies none of them, so one that restricts access makes the Ingress
  * fail closed.
  */
-import type { AnnotationFlaw } from './ingress-settings.js';
+import type { AnnotationProblem } from './ingress-settings.js';
 
 /** Words in the names of annotations that authenticate or filter clients, or that attach arbitrary middleware. */
 const ACCESS_NAME =
@@ -19,7 +19,7 @@ const PRIVATE_NETWORK: readonly (readonly [RegExp, (value: string) => boolean])[
   [/\/use-private-ip$/, () => true],
 ];
 
-export function foreignFlaws(annotations: Readonly<Record<string, string>> = {}): AnnotationFlaw[] {
+export function foreignAnnotationProblems(annotations: Readonly<Record<string, string>> = {}): AnnotationProblem[] {
   return Object.entries(annotations).map(([name, value]) => ({
     name,
     why: 'belongs to another Ingress controller and is not supported',

@@ -1,11 +1,11 @@
 /** `auth-url` and related annotations: external authentication, as used by oauth2-proxy, Authelia and authentik. */
-import type { EdgeForwardAuth, EdgeHeader } from '../../proxy/edge-filters.js';
-import { isFieldName, isLine } from '../../proxy/edge-texts.js';
+import type { ForwardAuthFilter, HttpHeader } from '../../proxy/proxy-filters.js';
+import { isFieldName, isLine } from '../../proxy/safe-strings.js';
 import type { AnnotationValues } from './annotation-values.js';
 import { parseSnippet } from './snippets.js';
 import { readTemplate } from './template-variables.js';
 
-export interface ForwardAuthSettings extends Omit<EdgeForwardAuth, 'server'> {
+export interface ForwardAuthSettings extends Omit<ForwardAuthFilter, 'server'> {
   readonly isTls: boolean;
   /** Template. */
   readonly host: string;
@@ -36,9 +36,10 @@ export function forwardAuthSettings(values: AnnotationValues): ForwardAuthSettin
   const isTls = scheme?.toLowerCase() === 'https';
   const port = Number(portText ?? (isTls ? 443 : 80));
   if (!host || port < 1 || port > PORT_MAX)
-    return values.flaw('auth-url', 'must be an http or https URL without a user name');
+    return values.reject('auth-url', 'must be an http or https URL without a user name');
   const [signIn, responseHeaders = []] = [signInOf(values), values.fieldNames('auth-response-headers')];
-  if (responseHeaders.length > HEADERS_MAX) values.flaw('auth-response-headers', `has more than ${HEADERS_MAX} names`);
+  if (responseHeaders.length > HEADERS_MAX)
+    values.reject('auth-response-headers', `has more than ${HEADERS_MAX} names`);
   return {
     isTls,
     host: host.toLowerCase(),
@@ -57,7 +58,8 @@ function signInOf(values: AnnotationValues): string | undefined {
   const url = values.template('auth-signin');
   const parameter = encodeURIComponent(values.token('auth-signin-redirect-param') ?? 'rd');
   if (url === undefined) return undefined;
-  if (!/^(?:https?:\/\/|\$\{scheme\}:\/\/|\/)/.test(url)) return values.flaw('auth-signin', 'must be a URL or a path');
+  if (!/^(?:https?:\/\/|\$\{scheme\}:\/\/|\/)/.test(url))
+    return values.reject('auth-signin', 'must be a URL or a path');
   const [address = '', fragment] = url.split(/#(.*)/);
   const query = address.split(/\?(.*)/)[1];
   if (new URLSearchParams(query).get(parameter)) return url;
@@ -65,7 +67,7 @@ function signInOf(values: AnnotationValues): string | undefined {
   return `${address}${query === undefined ? '?' : '&'}${back}${fragment === undefined ? '' : `#${fragment}`}`;
 }
 
-function headersOf(values: AnnotationValues, host: string): EdgeHeader[] {
+function headersOf(values: AnnotationValues, host: string): HttpHeader[] {
   const headers = {
     host,
     'x-original-url': '${scheme}://${http_host}${request_uri}',
@@ -88,9 +90,9 @@ function snippetHeaders(values: AnnotationValues): Record<string, string> | unde
   for (const [directive, name = '', value, ...rest] of statements) {
     const isHeader = directive === 'proxy_set_header' && isFieldName(name) && rest.length === 0;
     if (!isHeader || value === undefined || !isLine(value) || statements.length > HEADERS_MAX)
-      return values.flaw('auth-snippet', 'may contain only proxy_set_header directives');
+      return values.reject('auth-snippet', 'may contain only proxy_set_header directives');
     const template = readTemplate(value);
-    if (typeof template !== 'string') return values.flaw('auth-snippet', template.flaw);
+    if (typeof template !== 'string') return values.reject('auth-snippet', template.flaw);
     headers.set(name.toLowerCase(), template);
   }
   return Object.fromEntries(headers);

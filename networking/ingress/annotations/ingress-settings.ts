@@ -1,12 +1,12 @@
 /** Parses all annotations of one Ingress into settings and a list of problems. */
 import { type IngressItem, NGINX_PREFIX } from '../../../schemas/messages/ingress-feeds.js';
-import type { EdgeCors } from '../../proxy/edge-filters.js';
+import type { CorsPolicy } from '../../proxy/proxy-filters.js';
 import { type AccessSettings, accessAnnotations, accessSettings, restrictsAccess } from './access-settings.js';
 import { AnnotationValues } from './annotation-values.js';
 import { type CanarySettings, canaryAnnotations, canarySettings } from './canary-settings.js';
 import { clientCertificateAnnotations } from './client-certificate-settings.js';
 import { corsAnnotations, corsSettings } from './cors-settings.js';
-import { foreignFlaws } from './foreign-annotations.js';
+import { foreignAnnotationProblems } from './foreign-annotations.js';
 import { forwardAuthAnnotations } from './forward-auth-settings.js';
 import { type LimitSettings, limitAnnotations, limitSettings } from './limit-settings.js';
 import { type PoolSettings, poolAnnotations, poolSettings } from './pool-settings.js';
@@ -18,13 +18,13 @@ export interface IngressSettings {
   readonly access: AccessSettings;
   readonly limits: LimitSettings;
   readonly route: RouteSettings;
-  readonly cors?: EdgeCors | undefined;
+  readonly cors?: CorsPolicy | undefined;
   readonly canary?: CanarySettings | undefined;
-  readonly flaws: readonly AnnotationFlaw[];
+  readonly flaws: readonly AnnotationProblem[];
 }
 
 /** An annotation that is not applied. */
-export interface AnnotationFlaw {
+export interface AnnotationProblem {
   /** The full name, including the prefix. */
   readonly name: string;
   /** The problem, phrased to follow the name. */
@@ -56,25 +56,26 @@ export function ingressSettings(item: Pick<IngressItem, 'annotations' | 'foreign
     canary: canarySettings(values),
   };
   flagUnsupported(values, supported);
-  const flaws = Array.from(values.flaws, ([name, why]): AnnotationFlaw => {
+  const flaws = Array.from(values.problems, ([name, why]): AnnotationProblem => {
     return { name: `${NGINX_PREFIX}${name}`, why, closes: scopeToClose(values, name, why) };
   });
   if (route.passesTls && restrictsAccess(access)) {
     const why = 'bypasses the access rules of this Ingress';
     flaws.push({ name: `${NGINX_PREFIX}ssl-passthrough`, why, closes: 'ingress' });
   }
-  return { ...settings, flaws: [...flaws, ...foreignFlaws(item.foreignAnnotations)] };
+  return { ...settings, flaws: [...flaws, ...foreignAnnotationProblems(item.foreignAnnotations)] };
 }
 
 /** The message for the API warning and for the event. */
-export function describeFlaw({ name, why, closes }: AnnotationFlaw): string {
+export function describeAnnotationProblem({ name, why, closes }: AnnotationProblem): string {
   if (closes === undefined) return `annotation ${name} ${why}`;
   const paths = closes === 'host' ? 'all paths of its hosts' : 'all paths of this Ingress';
   return `annotation ${name} ${why}. It restricts access, so ${paths} return 503 until you correct or remove it`;
 }
 
-export const isClosedByFlaw = ({ flaws }: IngressSettings): boolean => flaws.some(({ closes }) => closes !== undefined);
+export const isClosedByProblem = ({ flaws }: IngressSettings): boolean =>
+  flaws.some(({ closes }) => closes !== undefined);
 
 /** Whether the Ingress rejects any clients. */
 export const isGuarded = (settings: IngressSettings): boolean =>
-  restrictsAccess(settings.access) || isClosedByFlaw(settings);
+  restrictsAccess(settings.access) || isClosedByProblem(settings);

@@ -1,8 +1,8 @@
 /** Rate limits and the size limit of request bodies. */
-import type { EdgeFilters, EdgeRate, EdgeRateLimit } from '../../proxy/edge-filters.js';
+import type { ProxyFilters, RateLimitFilter, RateLimit } from '../../proxy/proxy-filters.js';
 import type { AnnotationValues } from './annotation-values.js';
 
-export type LimitSettings = Pick<EdgeFilters, 'rate' | 'bodyBytesMax'>;
+export type LimitSettings = Pick<ProxyFilters, 'rate' | 'bodyBytesMax'>;
 
 export const limitAnnotations = [
   'limit-rps',
@@ -23,9 +23,9 @@ export function limitSettings(values: AnnotationValues): LimitSettings {
   return { ...(rate && { rate }), ...(bodyBytesMax && { bodyBytesMax }) };
 }
 
-function rateOf(values: AnnotationValues): EdgeRate | undefined {
+function rateOf(values: AnnotationValues): RateLimitFilter | undefined {
   const multiplier = values.number('limit-burst-multiplier', REQUESTS_MAX) ?? BURST_MULTIPLIER;
-  const limitOf = (name: string, perSeconds: 1 | 60): EdgeRateLimit[] => {
+  const limitOf = (name: string, perSeconds: 1 | 60): RateLimit[] => {
     const requestsMax = values.number(name, REQUESTS_MAX); // 0 means unlimited.
     return requestsMax ? [{ requestsMax, perSeconds, burst: Math.min(requestsMax * multiplier, REQUESTS_MAX) }] : [];
   };

@@ -1,9 +1,9 @@
 /** How the proxy connects to the endpoints of an Ingress: protocol, timeouts, header size and session affinity. */
-import type { EdgeAffinity, EdgePool } from '../../proxy/edge-pool.js';
-import { isFieldName } from '../../proxy/edge-texts.js';
+import type { CookieAffinity, BackendPool } from '../../proxy/backend-pool.js';
+import { isFieldName } from '../../proxy/safe-strings.js';
 import type { AnnotationValues } from './annotation-values.js';
 
-export type PoolSettings = Pick<EdgePool, 'protocol' | 'timeouts' | 'affinity' | 'headerBytesMax'>;
+export type PoolSettings = Pick<BackendPool, 'protocol' | 'timeouts' | 'affinity' | 'headerBytesMax'>;
 
 const AFFINITY_DETAILS = [
   'affinity-mode',
@@ -42,7 +42,7 @@ export function poolSettings(values: AnnotationValues): PoolSettings {
   };
 }
 
-function timeoutsOf(values: AnnotationValues): EdgePool['timeouts'] {
+function timeoutsOf(values: AnnotationValues): BackendPool['timeouts'] {
   const timeouts = (['connect', 'read', 'send'] as const).flatMap((phase) => {
     const seconds = values.number(`proxy-${phase}-timeout`, SECONDS_MAX); // 0 means no timeout.
     return seconds === undefined ? [] : [[`${phase}Ms`, seconds * 1_000] as const];
@@ -53,17 +53,17 @@ function timeoutsOf(values: AnnotationValues): EdgePool['timeouts'] {
 function headerBytesOf(values: AnnotationValues): number | undefined {
   const bytes = values.size('proxy-buffer-size');
   if (bytes === undefined || bytes <= HEADER_BYTES_MAX) return bytes;
-  values.flaw('proxy-buffer-size', 'is limited to 128k; use --edge-max-header-size to allow more');
+  values.reject('proxy-buffer-size', 'is limited to 128k; use --edge-max-header-size to allow more');
   return HEADER_BYTES_MAX;
 }
 
-function affinityOf(values: AnnotationValues): EdgeAffinity | undefined {
+function affinityOf(values: AnnotationValues): CookieAffinity | undefined {
   values.requireFor('affinity', AFFINITY_DETAILS);
   if (!values.oneOf('affinity', ['cookie'])) return undefined;
   values.oneOf('affinity-mode', ['balanced', 'persistent']); // Clients keep their endpoint in both modes.
   const read = (name: string, isValid: (text: string) => boolean): string | undefined => {
     const text = values.token(name);
-    return text === undefined || isValid(text) ? text : values.flaw(name, 'is not valid in a cookie');
+    return text === undefined || isValid(text) ? text : values.reject(name, 'is not valid in a cookie');
   };
   const [path, domain] = ['path', 'domain'].map((one) => read(`session-cookie-${one}`, (text) => !text.includes(';')));
   const maxAgeSeconds =

@@ -1,19 +1,19 @@
 /** The annotations that rewrite or redirect requests. */
-import type { EdgePathRewrite } from '../../proxy/edge-filters.js';
-import type { EdgeRedirect } from '../../proxy/edge-table.js';
-import { isRequestVariable, variablesOf } from '../../proxy/edge-template.js';
+import type { PathRewrite } from '../../proxy/proxy-filters.js';
+import type { RedirectAction } from '../../proxy/routing-table.js';
+import { isRequestVariable, variablesOf } from '../../proxy/template.js';
 import type { AnnotationValues } from './annotation-values.js';
 
 export interface RouteSettings {
   /** Paths are regular expressions as in ingress-nginx: case-insensitive, and anchored only at the start. */
   readonly isRegex: boolean;
-  readonly rewrite?: EdgePathRewrite;
+  readonly rewrite?: PathRewrite;
   /** The value of the request header X-Forwarded-Prefix. */
   readonly forwardedPrefix?: string;
   /** Applies to all requests. */
-  readonly redirect?: EdgeRedirect;
+  readonly redirect?: RedirectAction;
   /** Applies to `/` only. */
-  readonly appRoot?: EdgeRedirect;
+  readonly appRoot?: RedirectAction;
   readonly joinsWww: boolean;
   /** `force`: HTTP is redirected even if the host has no certificate. */
   readonly tls: 'wanted' | 'optional' | 'force';
@@ -65,46 +65,47 @@ export function routeSettings(values: AnnotationValues): RouteSettings {
 function rewriteTargetOf(values: AnnotationValues): string | undefined {
   const target = values.template('rewrite-target');
   if (target === undefined || ABSOLUTE_URL.test(target) || /^[/$][^#]*$/.test(target)) return target;
-  return values.flaw('rewrite-target', 'must be a URL, or a path that begins with "/" or a variable and has no "#"');
+  return values.reject('rewrite-target', 'must be a URL, or a path that begins with "/" or a variable and has no "#"');
 }
 
-const rewriteRedirect = (target: string): EdgeRedirect =>
+const rewriteRedirect = (target: string): RedirectAction =>
   target.endsWith('?')
     ? { kind: 'redirect', status: 302, location: target.slice(0, -1) }
     : { kind: 'redirect', status: 302, location: target, keepsQuery: true };
 
 function forwardedPrefixOf(values: AnnotationValues): string | undefined {
   const prefix = values.token('x-forwarded-prefix');
-  return prefix?.includes('$') ? values.flaw('x-forwarded-prefix', 'cannot contain variables') : prefix;
+  return prefix?.includes('$') ? values.reject('x-forwarded-prefix', 'cannot contain variables') : prefix;
 }
 
-function appRootOf(values: AnnotationValues): EdgeRedirect | undefined {
+function appRootOf(values: AnnotationValues): RedirectAction | undefined {
   const path = values.template('app-root');
   if (path === undefined || path === '/') return undefined;
-  if (!path.startsWith('/')) return values.flaw('app-root', 'must begin with "/"');
+  if (!path.startsWith('/')) return values.reject('app-root', 'must begin with "/"');
   if (variablesOf(path).some((name) => !isRequestVariable(name)))
-    return values.flaw('app-root', 'may use only variables of the request, such as $args');
+    return values.reject('app-root', 'may use only variables of the request, such as $args');
   return redirectTo(`${ORIGIN}${path}`, 302);
 }
 
-function redirectOf(values: AnnotationValues): EdgeRedirect | undefined {
+function redirectOf(values: AnnotationValues): RedirectAction | undefined {
   const isRelative = values.flag('relative-redirects');
-  const read = (name: string, usual: number, highest: number): EdgeRedirect | undefined => {
+  const read = (name: string, defaultCode: number, highest: number): RedirectAction | undefined => {
     const code = `${name}-code`;
     values.requireFor(name, [code]);
     const url = values.template(name);
     if (url === undefined) return undefined;
-    if (!ABSOLUTE_URL.test(url) && !url.startsWith('/')) return values.flaw(name, 'must be an http(s) URL or a path');
-    const asked = values.number(code, 999) ?? usual;
-    const status = asked >= 300 && asked <= highest ? asked : values.flaw(code, `must be between 300 and ${highest}`);
-    return redirectTo(url.startsWith('/') && !isRelative ? `${ORIGIN}${url}` : url, status ?? usual);
+    if (!ABSOLUTE_URL.test(url) && !url.startsWith('/')) return values.reject(name, 'must be an http(s) URL or a path');
+    const requested = values.number(code, 999) ?? defaultCode;
+    const status =
+      requested >= 300 && requested <= highest ? requested : values.reject(code, `must be between 300 and ${highest}`);
+    return redirectTo(url.startsWith('/') && !isRelative ? `${ORIGIN}${url}` : url, status ?? defaultCode);
   };
   const [temporary, permanent] = [read('temporal-redirect', 302, 307), read('permanent-redirect', 301, 308)];
   return temporary ?? permanent;
 }
 
 /** Keeps the client's query unless the location has its own, or inserts the client's through a variable. */
-function redirectTo(location: string, status: number): EdgeRedirect {
+function redirectTo(location: string, status: number): RedirectAction {
   const hasQuery = location.includes('?') || variablesOf(location).some((name) => /args$|request_uri$/.test(name));
   return { kind: 'redirect', status, location, ...(!hasQuery && { keepsQuery: true }) };
 }

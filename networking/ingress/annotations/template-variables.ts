@@ -1,5 +1,5 @@
 /** The nginx variables that annotations may use. */
-import { headerOfVariable, isCapture, isRequestVariable, substitute, variablesOf } from '../../proxy/edge-template.js';
+import { headerOfVariable, isCapture, isRequestVariable, substitute, variablesOf } from '../../proxy/template.js';
 
 /** The variables that are constant for one path of an Ingress. */
 const RULE_VARIABLES = [

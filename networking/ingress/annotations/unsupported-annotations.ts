@@ -32,7 +32,7 @@ export function flagUnsupported(values: AnnotationValues, supported: ReadonlySet
   for (const name of values.names.filter((one) => !supported.has(one))) {
     const text = values.text(name);
     const isHarmless = text === undefined || (Object.hasOwn(ALREADY_TRUE, name) && ALREADY_TRUE[name]!.test(text));
-    if (!isHarmless) values.flaw(name, 'is not supported');
+    if (!isHarmless) values.reject(name, 'is not supported');
   }
 }
 

@@ -1,5 +1,9 @@
 /** The checks that decide whether a client is admitted: certificate, address and login. Pure. */
-import type { EdgeClientCertificate, EdgeFilters, EdgeUsers } from '../../../networking/proxy/edge-filters.js';
+import type {
+  ClientCertificateFilter,
+  ProxyFilters,
+  BasicAuthFilter,
+} from '../../../networking/proxy/proxy-filters.js';
 import { isWebServerHash } from '../../../networking/proxy/read-users.js';
 import { hexOf, isSet, quoted, refusal } from './config-text.js';
 import { authHeaderLines, authRefusalLines, IS_AUTHENTICATED, subrequestLines } from './forward-auth-lines.js';
@@ -8,7 +12,7 @@ import { templateFormat } from './template-format.js';
 
 const FORBIDDEN = refusal(403, 'forbidden', 'Access is denied.');
 
-export function clientCertificateLines({ mode, subject, errorPage, isForwarded }: EdgeClientCertificate): string[] {
+export function clientCertificateLines({ mode, subject, errorPage, isForwarded }: ClientCertificateFilter): string[] {
   const [isPresent, isValid] = ['{ ssl_c_used }', '{ ssl_c_verify 0 }'];
   const refuse = errorPage
     ? `http-request return status 302 hdr location ${templateFormat(errorPage)}`
@@ -31,7 +35,7 @@ export function clientCertificateLines({ mode, subject, errorPage, isForwarded }
 }
 
 /** A denied address is refused even with `satisfiesAny`. */
-export function sourceLines(shared: SharedParts, name: string, filters: EdgeFilters): string[] {
+export function sourceLines(shared: SharedParts, name: string, filters: ProxyFilters): string[] {
   const { allowedSources, deniedSources, satisfiesAny, users, forwardAuth } = filters;
   const isAllowed = allowedSources && shared.isSourceIn(`${name}.allowed`, allowedSources);
   const hasAlternative = satisfiesAny && (users ?? forwardAuth);
@@ -43,7 +47,7 @@ export function sourceLines(shared: SharedParts, name: string, filters: EdgeFilt
 }
 
 /** `authSocket`: where the server of `forwardAuth` is reached. txn.admitted is set only with `satisfiesAny`. */
-export function loginLines(shared: SharedParts, name: string, filters: EdgeFilters, authSocket: string): string[] {
+export function loginLines(shared: SharedParts, name: string, filters: ProxyFilters, authSocket: string): string[] {
   const { users, forwardAuth, satisfiesAny } = filters;
   const isPending = `!${isSet('admitted')}`;
   const challenge = (condition: string) =>
@@ -67,7 +71,7 @@ export function loginLines(shared: SharedParts, name: string, filters: EdgeFilte
 }
 
 /** Sets txn.logged_in. HAProxy verifies the hashes of crypt(3), and lua/passwords.lua the others. */
-function passwordLines(shared: SharedParts, name: string, { users }: EdgeUsers): string[] {
+function passwordLines(shared: SharedParts, name: string, { users }: BasicAuthFilter): string[] {
   const { crypt = [], other = [] } = Object.groupBy(users, ({ hash }) => (isWebServerHash(hash) ? 'other' : 'crypt'));
   const lines: string[] = [];
   if (crypt.length > 0) {

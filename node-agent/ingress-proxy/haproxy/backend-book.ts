@@ -1,8 +1,14 @@
 /** The backends that an edge table needs, each made when a rule first leads there. Rules without filters share those of their pools. Pure. */
 import { hash } from 'node:crypto';
-import type { EdgeAuthServer, EdgeFilters } from '../../../networking/proxy/edge-filters.js';
-import type { EdgePool, EdgeTimeouts } from '../../../networking/proxy/edge-pool.js';
-import type { EdgeAction, EdgeAnswer, EdgePath, EdgeTable, EdgeTarget } from '../../../networking/proxy/edge-table.js';
+import type { AuthServer, ProxyFilters } from '../../../networking/proxy/proxy-filters.js';
+import type { BackendPool, PoolTimeouts } from '../../../networking/proxy/backend-pool.js';
+import type {
+  ProxyAction,
+  DirectResponse,
+  PathMatch,
+  RoutingTable,
+  WeightedTarget,
+} from '../../../networking/proxy/routing-table.js';
 import type { BackendNames } from './backend-names.js';
 import type { EdgePlace } from './compile-table.js';
 import { hexOf, isName, quoted, refusal } from './config-text.js';
@@ -21,11 +27,11 @@ import { SharedParts } from './shared-parts.js';
 /** What leads to an action: a rule, or a host where none of its rules took the request. */
 export interface ActionSource {
   readonly id: string;
-  readonly path: EdgePath;
-  readonly filters?: EdgeFilters | undefined;
+  readonly path: PathMatch;
+  readonly filters?: ProxyFilters | undefined;
 }
 
-const MESSAGES: Readonly<Record<EdgeAnswer['status'], string>> = {
+const MESSAGES: Readonly<Record<DirectResponse['status'], string>> = {
   404: 'No route matches this host and path.',
   500: 'The backend of this route does not exist or is not valid.',
   503: 'The Service of this route is missing or has no ready endpoints.',
@@ -37,7 +43,7 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 /** The defaults of global-lines.ts. */
 const [SERVER_TIMEOUT_MS, TUNNEL_TIMEOUT_MS] = [60_000, 3_600_000];
 
-const NO_TARGET: EdgeAnswer = { status: 500, reason: 'no-target' };
+const NO_TARGET: DirectResponse = { status: 500, reason: 'no-target' };
 
 export class BackendBook {
   private readonly backends = new Map<string, ProxyBackend>();
@@ -46,7 +52,7 @@ export class BackendBook {
   readonly authorities = new Map<string, string>();
 
   constructor(
-    private readonly pools: EdgeTable['pools'],
+    private readonly pools: RoutingTable['pools'],
     private readonly portOf: (port: number) => number,
     private readonly names: BackendNames,
     private readonly place: Pick<EdgePlace, 'ownCertificate' | 'nameservers'>,
@@ -63,7 +69,7 @@ export class BackendBook {
     return new Map([...this.backends, ...spare]);
   }
 
-  wayOf(source: ActionSource, action: EdgeAction): Pick<RuleWay, 'backend' | 'split'> {
+  wayOf(source: ActionSource, action: ProxyAction): Pick<RuleWay, 'backend' | 'split'> {
     if (action.kind === 'answer') return { backend: this.#filteredAnswer(source, 'answer', action) };
     if (action.kind === 'redirect') {
       const lines = redirectLines(source.path, action, this.portOf);
@@ -78,7 +84,7 @@ export class BackendBook {
   }
 
   /** Where connections go as they are. What has no pool gets none. */
-  tcp(targets: readonly EdgeTarget[]): Pick<RuleWay, 'backend' | 'split'> {
+  tcp(targets: readonly WeightedTarget[]): Pick<RuleWay, 'backend' | 'split'> {
     return (
       waysOf(
         targets.filter(({ weight }) => weight > 0),
@@ -87,7 +93,7 @@ export class BackendBook {
     );
   }
 
-  #tcpBackend(target?: EdgeTarget): string {
+  #tcpBackend(target?: WeightedTarget): string {
     const id = target && 'pool' in target ? target.pool : 'none';
     const pool = this.pools[id];
     this.backends.set(`tcp.${id}`, {
@@ -106,14 +112,14 @@ export class BackendBook {
     return `${listener}.inner`;
   }
 
-  answer({ status, reason }: EdgeAnswer): string {
+  answer({ status, reason }: DirectResponse): string {
     const shown = isName(reason) ? reason : 'refused';
     const name = `answer.${status}.${shown}`;
     this.backends.set(name, { lines: [answerLine(status, shown)], servers: new Map() });
     return name;
   }
 
-  #target(source: ActionSource, target: EdgeTarget, index: number): string {
+  #target(source: ActionSource, target: WeightedTarget, index: number): string {
     const pool = 'pool' in target ? this.pools[target.pool] : undefined;
     const own = target.filters;
     const more = [...headerLines('request', own?.requestHeaders), ...headerLines('response', own?.responseHeaders)];
@@ -130,7 +136,7 @@ export class BackendBook {
   }
 
   /** The proxy's own errors pass the rule's filters too: its checks come first, and its response headers are set. */
-  #filteredAnswer(source: ActionSource, suffix: string, answer: EdgeAnswer, more: readonly string[] = []): string {
+  #filteredAnswer(source: ActionSource, suffix: string, answer: DirectResponse, more: readonly string[] = []): string {
     const plain = this.answer(answer);
     if (!source.filters && more.length === 0) return plain;
     const lines = [...more, ...this.backends.get(plain)!.lines];
@@ -146,7 +152,7 @@ export class BackendBook {
   }
 
   /** Each authentication server has a frontend on an abstract socket, to which the Lua script connects. */
-  #authSocket(server: EdgeAuthServer): string {
+  #authSocket(server: AuthServer): string {
     if (server.kind === 'local') return innerPlace(SUBREQUEST_SOCKET, this.place.ownCertificate);
     const name = `auth:${hash('sha256', JSON.stringify(server)).slice(0, 16)}`;
     const socket = innerPlace(name.replace(':', '-'), this.place.ownCertificate);
@@ -165,7 +171,7 @@ export class BackendBook {
     return socket;
   }
 
-  #backendOf(id: string, pool: EdgePool): ProxyBackend {
+  #backendOf(id: string, pool: BackendPool): ProxyBackend {
     const { timeouts = {}, affinity, trust } = pool;
     if (trust?.authorities) this.authorities.set(authoritiesFile(id), trust.authorities);
     return {
@@ -184,8 +190,8 @@ export class BackendBook {
 
 /** Undefined for no target. */
 function waysOf(
-  targets: readonly EdgeTarget[],
-  backendOf: (target: EdgeTarget, index: number) => string,
+  targets: readonly WeightedTarget[],
+  backendOf: (target: WeightedTarget, index: number) => string,
 ): Pick<RuleWay, 'backend' | 'split'> | undefined {
   const backends = targets.map(backendOf);
   if (backends.length < 2) return backends[0] === undefined ? undefined : { backend: backends[0] };
@@ -193,11 +199,11 @@ function waysOf(
   return { backend: backends[0]!, split: splitOf(backends, weights) };
 }
 
-const answerLine = (status: EdgeAnswer['status'], reason: string): string =>
+const answerLine = (status: DirectResponse['status'], reason: string): string =>
   refusal(status, reason, reason === 'closed' ? CLOSED_MESSAGE : MESSAGES[status]);
 
 /** HAProxy has one idle timeout for both directions, so the send timeout counts only without a read timeout. */
-function timeoutLines({ connectMs, readMs, sendMs, requestMs }: EdgeTimeouts): string[] {
+function timeoutLines({ connectMs, readMs, sendMs, requestMs }: PoolTimeouts): string[] {
   const bounded = (ms: number) => Math.min(ms || TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
   const idleMs = readMs ?? (sendMs === undefined ? undefined : Math.max(bounded(sendMs), SERVER_TIMEOUT_MS));
   const limits = [idleMs, requestMs].filter((ms) => ms !== undefined).map(bounded);
@@ -212,13 +218,13 @@ function timeoutLines({ connectMs, readMs, sendMs, requestMs }: EdgeTimeouts): s
 /** One that stops knows of no servers, though it has them. */
 const PLAIN_LINES = [`${answerLine(503, 'no-endpoints')} if { nbsrv eq 0 } !{ stopping }`];
 
-const isPlain = ({ timeouts, affinity, trust }: EdgePool): boolean => !timeouts && !affinity && !trust;
+const isPlain = ({ timeouts, affinity, trust }: BackendPool): boolean => !timeouts && !affinity && !trust;
 
 /** As DER has alternative names: their kind, their length, and their text (RFC 5280, GeneralName). */
 const NAME_KINDS = { host: 0x82, uri: 0x86 } as const;
 
 /** HAProxy itself compares one name, and hands over the certificate only with the answer. */
-function namesLine(names: NonNullable<NonNullable<EdgePool['trust']>['names']>): string {
+function namesLine(names: NonNullable<NonNullable<BackendPool['trust']>['names']>): string {
   const found = names.map(({ kind, value }) => {
     const length = value.length < 128 ? [value.length] : [0x81, value.length];
     return `${Buffer.from([NAME_KINDS[kind], ...length])
@@ -229,7 +235,7 @@ function namesLine(names: NonNullable<NonNullable<EdgePool['trust']>['names']>):
 }
 
 /** The attributes stand after HAProxy's own, and count instead of them. */
-function cookieLine(affinity: NonNullable<EdgePool['affinity']>): string {
+function cookieLine(affinity: NonNullable<BackendPool['affinity']>): string {
   const { cookie, path, domain, maxAgeSeconds, isSecure, sameSite } = affinity;
   const attributes = [
     ...(path ? [`Path=${path}`] : []),

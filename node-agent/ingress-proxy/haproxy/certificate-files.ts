@@ -1,12 +1,12 @@
 /** Which certificate a client gets, as HAProxy's lists have it. Pure. */
 import { hash } from 'node:crypto';
-import type { EdgeServerName, EdgeTable, EdgeTls } from '../../../networking/proxy/edge-table.js';
+import type { ServerName, RoutingTable, TlsService } from '../../../networking/proxy/routing-table.js';
 
 export const OWN_CERTIFICATE = 'own.pem';
 
 export const fileOf = (certificate: string): string => `${certificate}.pem`;
 
-export function certificateTexts({ certificates, listeners }: EdgeTable, own: string): Map<string, string> {
+export function certificateTexts({ certificates, listeners }: RoutingTable, own: string): Map<string, string> {
   const texts = new Map([
     [OWN_CERTIFICATE, own],
     ...Object.entries(certificates).map(
@@ -24,14 +24,14 @@ export function certificateTexts({ certificates, listeners }: EdgeTable, own: st
 }
 
 /** The revocation lists are part of the text, so that the same CAs with other lists get other files. */
-const authoritiesOf = ({ clients, invited, requested }: EdgeServerName): string | undefined =>
+const authoritiesOf = ({ clients, invited, requested }: ServerName): string | undefined =>
   clients ?? invited ?? (requested && `${requested.authorities}${requested.revoked ?? ''}`);
 
 /**
  * Whether handshakes succeed with invalid client certificates. HAProxy can do that only for a whole port, so never if
  * one of its names relies on the handshake alone. There, the names that only invite a certificate ask for none.
  */
-export const overlooksFlaws = ({ names }: EdgeTls): boolean =>
+export const overlooksFlaws = ({ names }: TlsService): boolean =>
   names.some(({ invited, requested }) => (invited ?? requested) !== undefined) &&
   names.every(({ clients }) => clients === undefined);
 
@@ -52,7 +52,7 @@ const NO_NAME = 'none.invalid';
  * The first is for clients that ask for none of the names. HAProxy prefers a wildcard's certificate with an elliptic key to a host's own with an RSA key, so wildcards say which hosts
  * aren't theirs.
  */
-export function certificateList(serves: EdgeTls): Map<string, readonly string[]> {
+export function certificateList(serves: TlsService): Map<string, readonly string[]> {
   const { otherNames } = serves;
   const names = overlooksFlaws(serves) ? serves.names : serves.names.map(uninvited);
   const list = new Map<string, string[]>();
@@ -70,11 +70,11 @@ export function certificateList(serves: EdgeTls): Map<string, readonly string[]>
   return list;
 }
 
-const uninvited = (name: EdgeServerName): EdgeServerName =>
+const uninvited = (name: ServerName): ServerName =>
   name.invited === undefined ? name : { ...name, invited: undefined };
 
 /** What clients are asked for, before the names. */
-function askingOf(name: EdgeServerName): readonly string[] {
+function askingOf(name: ServerName): readonly string[] {
   const authorities = authoritiesOf(name);
   const verify = name.clients === undefined ? 'optional' : 'required';
   if (authorities === undefined) return [];
@@ -82,10 +82,10 @@ function askingOf(name: EdgeServerName): readonly string[] {
   return [`[verify ${verify} ca-file ${clientsFile(authorities)}${revoked}]`];
 }
 
-const plainFilesOf = ({ certificates = [] }: EdgeServerName): readonly string[] =>
+const plainFilesOf = ({ certificates = [] }: ServerName): readonly string[] =>
   certificates.length > 0 ? certificates.map(fileOf) : [OWN_CERTIFICATE];
 
-function filesOf(name: EdgeServerName): readonly string[] {
+function filesOf(name: ServerName): readonly string[] {
   const authorities = authoritiesOf(name);
   return plainFilesOf(name).map((file) => (authorities === undefined ? file : askingFile(file, authorities)));
 }

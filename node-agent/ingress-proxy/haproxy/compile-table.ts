@@ -1,12 +1,12 @@
 /** Edge table → what HAProxy reads. Pure. */
 import type {
-  EdgeHost,
-  EdgeHttp,
-  EdgeListener,
-  EdgeRule,
-  EdgeTable,
-  EdgeTls,
-} from '../../../networking/proxy/edge-table.js';
+  VirtualHost,
+  HttpService,
+  ProxyListener,
+  ProxyRule,
+  RoutingTable,
+  TlsService,
+} from '../../../networking/proxy/routing-table.js';
 import { LOGGED_HEADERS } from '../requests/request-line.js';
 import { BackendBook } from './backend-book.js';
 import { BackendNames } from './backend-names.js';
@@ -53,7 +53,7 @@ export interface EdgePlace {
 
 /** `127.0.0.1:80`: where a listener is on this node for all who reach the node. */
 export const placesOf = (
-  { address, port }: Pick<EdgeListener, 'address' | 'port'>,
+  { address, port }: Pick<ProxyListener, 'address' | 'port'>,
   { addresses, ports }: Pick<EdgePlace, 'addresses' | 'ports'>,
 ): string[] => (address === undefined ? addresses : [address]).map((one) => placeText(one, ports?.[port] ?? port));
 
@@ -61,7 +61,7 @@ const EVERYWHERE = ['0.0.0.0', '::'];
 
 /** Where it is for pods besides: at the node's port, to which redirects lead, and at the table's, which pods expect. */
 export function podPlacesOf(
-  { address, port }: EdgeListener,
+  { address, port }: ProxyListener,
   { addresses, podsAddress, ports }: Pick<EdgePlace, 'addresses' | 'podsAddress' | 'ports'>,
 ): string[] {
   if (podsAddress === undefined || address !== undefined) return [];
@@ -71,7 +71,7 @@ export function podPlacesOf(
 }
 
 /** `names`: which backends pools have. Those of the last table, if HAProxy is to go on as it runs. */
-export function compileTable(table: EdgeTable, place: EdgePlace, names = new BackendNames()): ProxyFiles {
+export function compileTable(table: RoutingTable, place: EdgePlace, names = new BackendNames()): ProxyFiles {
   const { settings = {}, ownCertificate } = place;
   const portOf = (port: number) => place.ports?.[port] ?? port;
   const book = new BackendBook(table.pools, portOf, names, place);
@@ -140,11 +140,11 @@ export function compileTable(table: EdgeTable, place: EdgePlace, names = new Bac
 }
 
 /** An `auth-url` with a host that this proxy serves is routed by the plain HTTP listener of the Ingresses. */
-const takesSubrequests = ({ serves }: EdgeListener): boolean =>
+const takesSubrequests = ({ serves }: ProxyListener): boolean =>
   serves.protocol === 'HTTP' &&
   serves.hosts.some(({ rules }) => rules.some(({ filters }) => filters?.forwardAuth?.server.kind === 'local'));
 
-const withRequests = (serves: EdgeTls): EdgeTls => ({
+const withRequests = (serves: TlsService): TlsService => ({
   ...serves,
   names: serves.names.filter(({ mode }) => mode === 'http'),
 });
@@ -152,7 +152,7 @@ const withRequests = (serves: EdgeTls): EdgeTls => ({
 /** The frontends of connections that aren't requests to the edge. */
 function bytesOf(
   id: string,
-  serves: EdgeTls,
+  serves: TlsService,
   places: readonly string[],
   { ownCertificate }: EdgePlace,
   book: BackendBook,
@@ -170,8 +170,8 @@ function bytesOf(
 
 function wayOf(
   book: BackendBook,
-  rule: EdgeRule | undefined,
-  host: EdgeHost,
+  rule: ProxyRule | undefined,
+  host: VirtualHost,
   guards: PathGuards,
   portOf: (port: number) => number,
 ): RuleWay | undefined {
@@ -186,7 +186,7 @@ function wayOf(
   return { ...book.wayOf(rule, rule.action), flags, toHttps: toHttps && `${toHttps.status}-${portOf(toHttps.port)}` };
 }
 
-function tlsOptions(listener: string, serves: EdgeHttp | EdgeTls): string {
+function tlsOptions(listener: string, serves: HttpService | TlsService): string {
   if (serves.protocol !== 'TLS') return '';
   return [
     ` ssl crt-list ${listener}.list alpn h2,http/1.1`,
@@ -197,5 +197,5 @@ function tlsOptions(listener: string, serves: EdgeHttp | EdgeTls): string {
 }
 
 /** A client could resume a session of one server name with another, so such listeners resume none. */
-const asksClients = (serves: EdgeListener['serves']): boolean =>
+const asksClients = (serves: ProxyListener['serves']): boolean =>
   serves.protocol === 'TLS' && serves.names.some(({ clients, requested }) => (clients ?? requested) !== undefined);

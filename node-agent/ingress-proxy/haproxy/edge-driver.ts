@@ -1,5 +1,5 @@
 /** Serves edge tables with an HAProxy. What it refuses harms nobody else. */
-import type { EdgeTable } from '../../../networking/proxy/edge-table.js';
+import type { RoutingTable } from '../../../networking/proxy/routing-table.js';
 import { BackendNames } from './backend-names.js';
 import { compileTable, type EdgePlace } from './compile-table.js';
 import { type Applied, EdgeProxy, type EdgeProxyParts } from './edge-proxy.js';
@@ -31,7 +31,7 @@ export class EdgeDriver {
   }
 
   /** Rejects with ProxyRefusedError; then everything goes on as before. */
-  async serve(table: EdgeTable, place: EdgePlace): Promise<Served> {
+  async serve(table: RoutingTable, place: EdgePlace): Promise<Served> {
     const served = this.#served;
     this.#served = undefined;
     const moved = served && withMovedEnds(served, table, place);
@@ -42,7 +42,7 @@ export class EdgeDriver {
     return { applied, refused };
   }
 
-  async #serveAnew(table: EdgeTable, place: EdgePlace): Promise<Served> {
+  async #serveAnew(table: RoutingTable, place: EdgePlace): Promise<Served> {
     const { table: sound, refused: unsound } = soundTable(table);
     this.#refused.forgetChanged(sound);
     for (let checks = 1; ; checks++) {

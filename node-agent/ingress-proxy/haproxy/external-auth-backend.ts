@@ -1,7 +1,7 @@
 /** The backend for an authentication server outside the cluster. Pure. */
 import { isIP } from 'node:net';
-import type { EdgeAuthServer } from '../../../networking/proxy/edge-filters.js';
-import { isHostName } from '../../../networking/proxy/edge-texts.js';
+import type { AuthServer } from '../../../networking/proxy/proxy-filters.js';
+import { isHostName } from '../../../networking/proxy/safe-strings.js';
 import { isSet } from './config-text.js';
 import type { ProxyBackend } from './proxy-files.js';
 import type { SharedParts } from './shared-parts.js';
@@ -20,7 +20,7 @@ const NODE_ONLY = [
 /** `nameservers`: as `dns.getServers` returns them. The address is checked after each lookup. */
 export function externalAuthBackend(
   shared: SharedParts,
-  { host, port, isTls }: Extract<EdgeAuthServer, { kind: 'external' }>,
+  { host, port, isTls }: Extract<AuthServer, { kind: 'external' }>,
   nameservers: readonly string[],
 ): ProxyBackend {
   const family = isIP(host);

@@ -1,6 +1,6 @@
 /** The filters of a rule as lines of its own backend, in the order in which they apply. Pure. */
-import type { EdgeFilters } from '../../../networking/proxy/edge-filters.js';
-import type { EdgePath } from '../../../networking/proxy/edge-table.js';
+import type { ProxyFilters } from '../../../networking/proxy/proxy-filters.js';
+import type { PathMatch } from '../../../networking/proxy/routing-table.js';
 import { clientCertificateLines, loginLines, sourceLines } from './access-lines.js';
 import { templatesOf } from './forward-auth-lines.js';
 import { corsLines, headerLines, preflightLines } from './header-lines.js';
@@ -12,8 +12,8 @@ import { captureLines, templateFormat } from './template-format.js';
 export interface FilteredBackend {
   readonly name: string;
   /** Of the rule. */
-  readonly path: EdgePath;
-  readonly filters: EdgeFilters;
+  readonly path: PathMatch;
+  readonly filters: ProxyFilters;
   /** Where the server of `filters.forwardAuth` is reached. */
   readonly authSocket: string;
   /** The template of a redirect that follows the filters. */

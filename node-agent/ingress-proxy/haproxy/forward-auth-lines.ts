@@ -1,5 +1,5 @@
 /** External authentication; see lua/forward-auth.lua. Pure. */
-import type { EdgeForwardAuth } from '../../../networking/proxy/edge-filters.js';
+import type { ForwardAuthFilter } from '../../../networking/proxy/proxy-filters.js';
 import { isSet, literalFormat, quoted, refusal } from './config-text.js';
 import { removeAliasesLine } from './header-lines.js';
 import { templateFormat } from './template-format.js';
@@ -12,14 +12,14 @@ export const IS_AUTHENTICATED = '{ var(txn.auth_status) -m int 200:299 }';
 /** oauth2-proxy splits a large session over several cookies. */
 const COOKIES_MAX = 8;
 
-export const templatesOf = ({ target, headers, signIn = '' }: EdgeForwardAuth): string[] => [
+export const templatesOf = ({ target, headers, signIn = '' }: ForwardAuthFilter): string[] => [
   target,
   signIn,
   ...headers.map(({ value }) => value),
 ];
 
 /** Sends the request to the server at `socket` if `condition` holds. */
-export function subrequestLines(auth: EdgeForwardAuth, socket: string, condition: string): string[] {
+export function subrequestLines(auth: ForwardAuthFilter, socket: string, condition: string): string[] {
   const words = (variable: string, names: readonly string[]) =>
     names.length > 0
       ? [`http-request set-var-fmt(txn.${variable}) ${literalFormat(names.join(' ').toLowerCase())}`]
@@ -39,7 +39,7 @@ export function subrequestLines(auth: EdgeForwardAuth, socket: string, condition
   ];
 }
 
-function cookieLines({ alwaysSetsCookies }: EdgeForwardAuth): string[] {
+function cookieLines({ alwaysSetsCookies }: ForwardAuthFilter): string[] {
   return Array.from({ length: COOKIES_MAX }, (_, index) => {
     const cookie = `auth_cookie${index + 1}`;
     const isSuccess = alwaysSetsCookies ? '' : ' { status lt 400 }';
@@ -48,7 +48,7 @@ function cookieLines({ alwaysSetsCookies }: EdgeForwardAuth): string[] {
 }
 
 /** The responses for a client that the server has not admitted. `isRefused`: the condition for that. */
-export function authRefusalLines({ signIn }: EdgeForwardAuth, isRefused: string): string[] {
+export function authRefusalLines({ signIn }: ForwardAuthFilter, isRefused: string): string[] {
   const hasStatus = (status: number) => `${isRefused} { var(txn.auth_status) -m int ${status} }`;
   const unauthorized = refusal(401, 'unauthorized', 'Authentication is required.');
   return [
@@ -61,7 +61,7 @@ export function authRefusalLines({ signIn }: EdgeForwardAuth, isRefused: string)
 }
 
 /** Endpoints trust these headers, so the client's own are removed even if the server sent none. */
-export const authHeaderLines = ({ responseHeaders }: EdgeForwardAuth): string[] =>
+export const authHeaderLines = ({ responseHeaders }: ForwardAuthFilter): string[] =>
   responseHeaders.flatMap((name, index) => [
     removeAliasesLine(name),
     `http-request del-header ${quoted(name)}`,

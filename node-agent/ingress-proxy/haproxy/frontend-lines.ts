@@ -1,5 +1,5 @@
 /** What an HTTP frontend does with every request before and after it has found the rule. Pure. */
-import type { EdgeHost } from '../../../networking/proxy/edge-table.js';
+import type { VirtualHost } from '../../../networking/proxy/routing-table.js';
 import { isSet, literalFormat, refusal } from './config-text.js';
 import { IS_SUBREQUEST } from './forward-auth-lines.js';
 import { DEFAULT_HSTS, type ProxySettings } from './proxy-settings.js';
@@ -9,7 +9,7 @@ export interface Frontend {
   readonly isTls: boolean;
   /** On this node. */
   readonly port: number;
-  readonly hosts: readonly EdgeHost[];
+  readonly hosts: readonly VirtualHost[];
   readonly settings: ProxySettings;
   /** Authentication requests enter here too. */
   readonly hasSubrequests: boolean;
@@ -108,7 +108,7 @@ function trustedProxyLines(ranges: readonly string[]): string[] {
   ];
 }
 
-const hasRedirects = (hosts: readonly EdgeHost[]): boolean =>
+const hasRedirects = (hosts: readonly VirtualHost[]): boolean =>
   hosts.some(({ rules, otherwise }) =>
     [otherwise, ...rules.map(({ action }) => action)].some((one) => one?.kind === 'redirect'),
   );

@@ -1,9 +1,9 @@
 /** Changes to headers, and CORS. Response rules also apply to the proxy's own responses. Pure. */
 import { escapeRegex } from '../../../networking/proxy/canonical-path.js';
-import type { EdgeCors, EdgeHeaderChanges } from '../../../networking/proxy/edge-filters.js';
+import type { CorsPolicy, HeaderChanges } from '../../../networking/proxy/proxy-filters.js';
 import { hexOf, isSet, literalFormat, quoted } from './config-text.js';
 
-export function headerLines(of: 'request' | 'response', changes: EdgeHeaderChanges = {}): string[] {
+export function headerLines(of: 'request' | 'response', changes: HeaderChanges = {}): string[] {
   const { set = [], add = [], remove = [] } = changes;
   const rule = of === 'request' ? 'http-request' : 'http-after-response';
   return [
@@ -21,7 +21,7 @@ export const removeAliasesLine = (name: string): string =>
 const IS_PREFLIGHT = '{ method OPTIONS } { req.hdr(access-control-request-method) -m found }';
 
 /** These go before every check, so that a page can read why its request was refused. */
-export function corsLines({ origins, labels, exposed = [], allowsCredentials }: EdgeCors): string[] {
+export function corsLines({ origins, labels, exposed = [], allowsCredentials }: CorsPolicy): string[] {
   const headers = [
     'Access-Control-Allow-Origin %[var(txn.origin)]',
     ...(allowsCredentials ? ['Access-Control-Allow-Credentials true'] : []),
@@ -34,7 +34,7 @@ export function corsLines({ origins, labels, exposed = [], allowsCredentials }: 
   ];
 }
 
-function isOrigin(origin: string, labels: EdgeCors['labels']): string {
+function isOrigin(origin: string, labels: CorsPolicy['labels']): string {
   if (origin === '*') return '{ req.fhdr(origin) -m found }';
   const pattern = origin
     .split('*')
@@ -44,7 +44,7 @@ function isOrigin(origin: string, labels: EdgeCors['labels']): string {
 }
 
 /** Preflight requests carry no credentials, so the proxy answers them all, and none reaches an endpoint. */
-export function preflightLines({ methods, headers, maxAgeSeconds }: EdgeCors): string[] {
+export function preflightLines({ methods, headers, maxAgeSeconds }: CorsPolicy): string[] {
   // Browsers accept no `*` for requests with credentials, so the response repeats what was requested.
   const allowed = (names: readonly string[], asked: string) =>
     names.includes('*') ? `%[req.fhdr(access-control-request-${asked})]` : literalFormat(names.join(', '));

@@ -1,5 +1,5 @@
 /** Rate limits and the size limit of request bodies; see lua/limits.lua. Pure. */
-import type { EdgeRate } from '../../../networking/proxy/edge-filters.js';
+import type { RateLimitFilter } from '../../../networking/proxy/proxy-filters.js';
 import { isSet, refusal } from './config-text.js';
 import type { SharedParts } from './shared-parts.js';
 
@@ -8,7 +8,7 @@ const CLIENTS_MAX = '100k';
 const EXPIRY_SECONDS_MAX = 86_400;
 
 /** A request counts only if every limit admits it. */
-export function rateLines(shared: SharedParts, name: string, rate: EdgeRate): string[] {
+export function rateLines(shared: SharedParts, name: string, rate: RateLimitFilter): string[] {
   const { zone = name, also, exemptSources, status = 503 } = rate;
   const limits = also ? [rate, also] : [rate];
   const drainSeconds = limits.map(({ requestsMax, perSeconds, burst }) => ((burst + 1) * perSeconds) / requestsMax);

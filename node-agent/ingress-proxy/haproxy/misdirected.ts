@@ -2,7 +2,7 @@
  * Refuses requests for a host in a connection that was opened for one of another listener (421, RFC 9110): browsers share connections among all names of a certificate. They try
  * again with a new one. Pure.
  */
-import type { EdgeTls } from '../../../networking/proxy/edge-table.js';
+import type { TlsService } from '../../../networking/proxy/routing-table.js';
 import { hostKey } from './request-rules.js';
 
 export interface ScopeRules {
@@ -14,7 +14,7 @@ export interface ScopeRules {
 const UNSCOPED = '-';
 
 /** Stands behind the lines that find the host. Nothing where all belongs together. */
-export function scopeRules(listener: string, { names, hosts }: EdgeTls): ScopeRules {
+export function scopeRules(listener: string, { names, hosts }: TlsService): ScopeRules {
   const isGuarded = names.some(({ clients, requested }) => (clients ?? requested) !== undefined); // Nobody gets there by another name.
   if (!isGuarded && new Set(hosts.flatMap(({ scope }) => scope ?? [])).size < 2) return { lines: [], maps: new Map() };
   const file = (name: string) => `${listener}.scope-${name}.map`;

@@ -1,6 +1,6 @@
 /** Pods come and go far more often than rules: where nothing but ends has changed, the rest is taken as it was. Pure. */
-import type { EdgePool } from '../../../networking/proxy/edge-pool.js';
-import type { EdgeTable } from '../../../networking/proxy/edge-table.js';
+import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
+import type { RoutingTable } from '../../../networking/proxy/routing-table.js';
 import type { EdgePlace } from './compile-table.js';
 import { serversOf } from './pool-servers.js';
 import type { ProxyFiles } from './proxy-files.js';
@@ -8,19 +8,19 @@ import { isSoundPool } from './sound-table.js';
 
 /** A table, and what was made of it. */
 export interface MadeFiles {
-  readonly table: EdgeTable;
+  readonly table: RoutingTable;
   readonly place: EdgePlace;
   readonly files: ProxyFiles;
 }
 
 /** Undefined where more has changed. What isn't the same object counts as changed. */
-export function withMovedEnds(made: MadeFiles, table: EdgeTable, place: EdgePlace): MadeFiles | undefined {
+export function withMovedEnds(made: MadeFiles, table: RoutingTable, place: EdgePlace): MadeFiles | undefined {
   const { table: before, files } = made;
   if (before.listeners !== table.listeners || before.certificates !== table.certificates) return undefined;
   if (textOf(made.place) !== textOf(place)) return undefined;
   const ids = Object.keys(table.pools);
   if (ids.length !== Object.keys(before.pools).length) return undefined;
-  const moved = new Map<string, EdgePool>();
+  const moved = new Map<string, BackendPool>();
   for (const id of ids) {
     const [one, next] = [before.pools[id], table.pools[id]!];
     if (one === next) continue;
@@ -36,5 +36,5 @@ export function withMovedEnds(made: MadeFiles, table: EdgeTable, place: EdgePlac
 
 const textOf = (place: EdgePlace): string => JSON.stringify({ ...place, taken: [...(place.taken ?? [])] });
 
-const isSameButEnds = (one: EdgePool, next: EdgePool): boolean =>
+const isSameButEnds = (one: BackendPool, next: BackendPool): boolean =>
   JSON.stringify({ ...one, ends: [] }) === JSON.stringify({ ...next, ends: [] });

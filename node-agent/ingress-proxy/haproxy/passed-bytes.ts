@@ -1,6 +1,6 @@
 /** Connections that go to their ends as they are: TLS by the server name of its first message, and plain TCP. Pure. */
 import { createHash } from 'node:crypto';
-import type { EdgeServerName, EdgeTarget, EdgeTls } from '../../../networking/proxy/edge-table.js';
+import type { ServerName, WeightedTarget, TlsService } from '../../../networking/proxy/routing-table.js';
 import type { BackendBook } from './backend-book.js';
 import { drawLines, type Split } from './drawn-backends.js';
 
@@ -17,28 +17,28 @@ export const innerPlace = (listener: string, ownCertificate: string): string =>
   `abns@troupe-${createHash('sha256').update(ownCertificate).digest('hex').slice(0, 16)}-${listener}`;
 
 /** Whether HAProxy must see the server name before it knows what a connection is. */
-export const goesByName = ({ names }: EdgeTls): boolean => names.some(({ mode }) => mode !== 'http');
+export const goesByName = ({ names }: TlsService): boolean => names.some(({ mode }) => mode !== 'http');
 
 /** Whether there may be requests. */
-export const hasRequests = ({ names, otherNames }: EdgeTls): boolean =>
+export const hasRequests = ({ names, otherNames }: TlsService): boolean =>
   otherNames === 'serve' || names.some(({ mode }) => mode === 'http');
 
-const isEnded = ({ mode }: EdgeServerName): boolean => mode === 'tcp';
+const isEnded = ({ mode }: ServerName): boolean => mode === 'tcp';
 
 /** Those whose bytes are passed on without their TLS. */
-export const endedNames = ({ names }: EdgeTls): readonly EdgeServerName[] => names.filter(isEnded);
+export const endedNames = ({ names }: TlsService): readonly ServerName[] => names.filter(isEnded);
 
 /** The first frontend of a TLS listener. What it doesn't pass goes to one of those inside, with the client's address. `ownCertificate`: see innerPlace. */
 export function passedTls(
   listener: string,
-  serves: EdgeTls,
+  serves: TlsService,
   places: readonly string[],
   ownCertificate: string,
   book: BackendBook,
 ): PassedBytes {
   const ways = new DrawnWays(book);
   const inner = (name: string) => book.inner(name, innerPlace(name, ownCertificate));
-  const wayOf = (name: EdgeServerName) => {
+  const wayOf = (name: ServerName) => {
     if (name.mode === 'passthrough') return ways.nameOf(name.targets ?? []);
     return inner(isEnded(name) ? endedId(listener) : listener);
   };
@@ -64,7 +64,7 @@ export const endedId = (listener: string): string => `${listener}.ended`;
 /** Ends TLS, and passes on what is in it. */
 export function endedTls(
   listener: string,
-  names: readonly EdgeServerName[],
+  names: readonly ServerName[],
   ownCertificate: string,
   book: BackendBook,
 ): PassedBytes {
@@ -88,8 +88,8 @@ export function endedTls(
 /** The closest name decides. `sni`: what fetches that of a connection. */
 function waysByName(
   id: string,
-  names: readonly EdgeServerName[],
-  wayOf: (name: EdgeServerName) => string,
+  names: readonly ServerName[],
+  wayOf: (name: ServerName) => string,
   sni: string,
   isReady: string,
 ): PassedBytes {
@@ -121,7 +121,7 @@ function waysByName(
 
 export function passedTcp(
   listener: string,
-  targets: readonly EdgeTarget[],
+  targets: readonly WeightedTarget[],
   places: readonly string[],
   book: BackendBook,
 ): string[] {
@@ -142,7 +142,7 @@ class DrawnWays {
 
   constructor(private readonly book: BackendBook) {}
 
-  nameOf(targets: readonly EdgeTarget[]): string {
+  nameOf(targets: readonly WeightedTarget[]): string {
     const { backend, split } = this.book.tcp(targets);
     if (!split) return backend;
     const name = `drawn.${this.#splits.size}`;

@@ -4,25 +4,25 @@
  * such requests. Pure.
  */
 import { hash } from 'node:crypto';
-import type { EdgeHost, EdgeListener } from '../../../networking/proxy/edge-table.js';
+import type { VirtualHost, ProxyListener } from '../../../networking/proxy/routing-table.js';
 import { guardOf } from '../../../networking/proxy/guarded-rules.js';
 import { linesText } from './proxy-files.js';
 
 export interface PathGuards {
   /** The hosts whose requests are checked. */
-  readonly hosts: ReadonlySet<EdgeHost>;
+  readonly hosts: ReadonlySet<VirtualHost>;
   /** Empty without such hosts. The name depends on the content, so a change reloads HAProxy. */
   readonly scripts: ReadonlyMap<string, string>;
 }
 
-export function pathGuards(listeners: readonly EdgeListener[]): PathGuards {
+export function pathGuards(listeners: readonly ProxyListener[]): PathGuards {
   const all = listeners.flatMap(({ serves }) => (serves.protocol === 'TCP' ? [] : serves.hosts));
   const hosts = new Set(all.filter(({ rules }) => new Set(rules.map(guardOf)).size > 1));
   const text = linesText([...new Set(Array.from(hosts, registration))]);
   return { hosts, scripts: new Map(hosts.size > 0 ? [[`guards-${hash('sha256', text).slice(0, 16)}.lua`, text]] : []) };
 }
 
-function registration({ rules }: EdgeHost): string {
+function registration({ rules }: VirtualHost): string {
   const guards = rules.map(guardOf);
   const entries = rules.map(({ id, path: { kind, value, ignoresCase = false } }, index) => {
     const guard = guards[index] === undefined ? 'nil' : guards.indexOf(guards[index]);

@@ -1,5 +1,5 @@
 /** The ends of a pool as HAProxy's servers. Pure. */
-import type { EdgePool } from '../../../networking/proxy/edge-pool.js';
+import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
 import { fileOf } from './certificate-files.js';
 import { placeText } from './config-text.js';
 import type { ProxyServer } from './proxy-files.js';
@@ -8,7 +8,7 @@ import { ASKED_HOST } from './request-rules.js';
 export const authoritiesFile = (pool: string): string => `${pool}.ca.pem`;
 
 /** By their names. One that has gone may be there still when another Service gets its backend: so an end that is spoken to otherwise has another name. */
-export function serversOf(id: string, pool: EdgePool): Map<string, ProxyServer> {
+export function serversOf(id: string, pool: BackendPool): Map<string, ProxyServer> {
   const { protocol, affinity, ends } = pool;
   const options = optionsOf(id, pool);
   const suffix = protocol === 'h2c' || protocol === 'https' ? `-${protocol}` : '';
@@ -22,7 +22,7 @@ export function serversOf(id: string, pool: EdgePool): Map<string, ProxyServer> 
   );
 }
 
-function optionsOf(id: string, { protocol, trust }: EdgePool): string {
+function optionsOf(id: string, { protocol, trust }: BackendPool): string {
   if (protocol === 'h2c') return 'proto h2';
   if (protocol !== 'https') return '';
   const tls = 'ssl alpn h2,http/1.1';

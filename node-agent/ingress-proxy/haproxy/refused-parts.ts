@@ -1,6 +1,6 @@
 /** What HAProxy has refused of a table, such as a rule with half a regular expression or a certificate with a weak key: the rest is served without it until it is mended. Pure. */
-import type { EdgeHost, EdgeRule, EdgeTable } from '../../../networking/proxy/edge-table.js';
-import { closedInstead } from '../../../networking/proxy/guarded-rules.js';
+import type { VirtualHost, ProxyRule, RoutingTable } from '../../../networking/proxy/routing-table.js';
+import { failClosed } from '../../../networking/proxy/guarded-rules.js';
 import { CONFIG_FILE } from './proxy-files.js';
 
 interface Refused {
@@ -21,7 +21,7 @@ export class RefusedParts {
   }
 
   /** Each new try costs a check, so pods that come and go are no reason for one. */
-  forgetChanged(table: EdgeTable): void {
+  forgetChanged(table: RoutingTable): void {
     if (this.#parts.size === 0) return;
     const rules = rulesOf(table);
     for (const [id, { text }] of this.#parts) {
@@ -32,7 +32,7 @@ export class RefusedParts {
   }
 
   /** Answers whether the message speaks of anything that wasn't refused before. `config`: what it is about. */
-  note(message: string, config: string, table: EdgeTable): boolean {
+  note(message: string, config: string, table: RoutingTable): boolean {
     const before = this.#parts.size;
     const rules = rulesOf(table);
     for (const id of culpritsIn(message, config.split('\n'))) {
@@ -44,10 +44,10 @@ export class RefusedParts {
   }
 
   /** A name whose certificate is refused has the node's own. */
-  without(table: EdgeTable): EdgeTable {
+  without(table: RoutingTable): RoutingTable {
     if (this.#parts.size === 0) return table;
     const isLeft = (id: string) => !this.#parts.has(id);
-    const left = (hosts: readonly EdgeHost[]) =>
+    const left = (hosts: readonly VirtualHost[]) =>
       hosts.map((host) => ({ ...host, rules: host.rules.flatMap((rule) => this.#served(rule)) }));
     const listeners = table.listeners.map((listener) => {
       const { serves } = listener;
@@ -65,20 +65,20 @@ export class RefusedParts {
   }
 
   /** The path of a refused rule may be the invalid part if it is a regular expression. */
-  #served(rule: EdgeRule): EdgeRule[] {
-    return this.#parts.has(rule.id) ? closedInstead(rule, rule.path.kind !== 'regex') : [rule];
+  #served(rule: ProxyRule): ProxyRule[] {
+    return this.#parts.has(rule.id) ? failClosed(rule, rule.path.kind !== 'regex') : [rule];
   }
 }
 
-const rulesOf = ({ listeners }: EdgeTable): ReadonlyMap<string, EdgeRule> =>
+const rulesOf = ({ listeners }: RoutingTable): ReadonlyMap<string, ProxyRule> =>
   new Map(
     listeners
-      .flatMap(({ serves }): readonly EdgeHost[] => ('hosts' in serves ? serves.hosts : []))
+      .flatMap(({ serves }): readonly VirtualHost[] => ('hosts' in serves ? serves.hosts : []))
       .flatMap(({ rules }) => rules.map((rule) => [rule.id, rule] as const)),
   );
 
 /** With what it says of its pools: a rule with filters has them in its own backend. */
-function textOf({ pools }: EdgeTable, rule: EdgeRule): string {
+function textOf({ pools }: RoutingTable, rule: ProxyRule): string {
   const targets = rule.action.kind === 'forward' ? rule.action.targets : [];
   const own = targets.map((target) => 'pool' in target && { ...pools[target.pool], ends: undefined });
   return JSON.stringify([rule, own]);
@@ -101,7 +101,7 @@ function ruleAt(lines: readonly string[]): string | undefined {
 }
 
 /** `certificate of a.example`. */
-function holdersOf({ listeners }: EdgeTable, id: string): string {
+function holdersOf({ listeners }: RoutingTable, id: string): string {
   const names = listeners.flatMap(({ serves }) => (serves.protocol === 'TLS' ? serves.names : []));
   const held = names.filter((one) => one.certificates?.includes(id)).map(({ name }) => name || 'any other host');
   return `certificate of ${[...new Set(held)].slice(0, HOLDERS_MAX).join(', ')}`;

@@ -1,5 +1,5 @@
 /** How a frontend finds the rule that takes a request: one look into maps for hosts whose rules ask for paths alone, else the rules one after another. Pure. */
-import type { EdgeHost, EdgeName, EdgeRule } from '../../../networking/proxy/edge-table.js';
+import type { VirtualHost, HostPattern, ProxyRule } from '../../../networking/proxy/routing-table.js';
 import { DICE, drawnBy, type Split } from './drawn-backends.js';
 import { ruleConditions } from './rule-conditions.js';
 
@@ -26,9 +26,9 @@ export interface RequestRules {
 /** Every request pays for every line, so those that only some hosts need stand there only with these. `isHostUsed`: other lines look at `txn.host`. */
 export function requestRules(
   listener: string,
-  hosts: readonly EdgeHost[],
+  hosts: readonly VirtualHost[],
   isHostUsed: boolean,
-  wayOf: (rule: EdgeRule | undefined, host: EdgeHost) => RuleWay | undefined,
+  wayOf: (rule: ProxyRule | undefined, host: VirtualHost) => RuleWay | undefined,
 ): RequestRules {
   const file = (name: string) => `${listener}.${name}.map`;
   const [names, one, any, paths, drawn] = Array.from({ length: 5 }, () => new Map<string, string>());
@@ -82,7 +82,7 @@ function put(map: Map<string, string>, key: string, value: string): void {
 }
 
 /** What `txn.host` is for its requests. */
-export const hostKey = ({ name, labels }: EdgeName): string => (labels === 'any' ? `*${name}` : name || '-');
+export const hostKey = ({ name, labels }: HostPattern): string => (labels === 'any' ? `*${name}` : name || '-');
 
 /** Without the port and a trailing dot. */
 export const ASKED_HOST = 'req.fhdr(host),host_only,lower,rtrim(.)';
@@ -93,7 +93,7 @@ const slashed = (path: string): string => (path.endsWith('/') ? path : `${path}/
 const hitText = (id: string, { backend, split, toHttps = '-', flags = [] }: RuleWay): string =>
   [id, split ? DRAWN : backend, toHttps, flags.map((flag) => FLAGS[flag]).join('') || '-'].join('|');
 
-const asksForPathAlone = ({ path, method, headers, query, cookies }: EdgeRule): boolean =>
+const asksForPathAlone = ({ path, method, headers, query, cookies }: ProxyRule): boolean =>
   path.kind !== 'regex' && !path.ignoresCase && !method && !headers?.length && !query?.length && !cookies?.length;
 
 const notFound = (name: string): string => `if !{ var(txn.${name}) -m found }`;

@@ -1,18 +1,18 @@
 /** Rewrites of the path, and redirects. Pure. */
-import type { EdgePathRewrite } from '../../../networking/proxy/edge-filters.js';
-import type { EdgePath, EdgeRedirect } from '../../../networking/proxy/edge-table.js';
+import type { PathRewrite } from '../../../networking/proxy/proxy-filters.js';
+import type { PathMatch, RedirectAction } from '../../../networking/proxy/routing-table.js';
 import { isSet, literalFormat, plainFormat, quoted, refusal } from './config-text.js';
 import { ASKED_HOST } from './request-rules.js';
 import { pathCondition } from './rule-conditions.js';
 import { templateFormat } from './template-format.js';
 
 /** Rewrites keep the client's escapes, such as `%2F`, if the rule matches that spelling too. */
-export const spellingLines = (matched: EdgePath): string[] => [
+export const spellingLines = (matched: PathMatch): string[] => [
   `http-request set-var(txn.path) var(txn.spelled) if ${pathCondition(matched, 'var(txn.spelled)')}`,
 ];
 
 /** `matched` is the path of the rule. */
-export function rewriteLines(matched: EdgePath, { kind, value }: EdgePathRewrite): string[] {
+export function rewriteLines(matched: PathMatch, { kind, value }: PathRewrite): string[] {
   if (kind === 'full') return [`http-request set-path ${literalFormat(value)}`];
   if (kind === 'regex') return templateRewriteLines(value);
   const length = matched.value === '/' ? 0 : matched.value.length;
@@ -47,7 +47,11 @@ const appendQueryLines = (): string[] => [
 const ownPorts = { http: 80, https: 443 } as const;
 
 /** A backend's lines. The frontend has recorded the scheme and port that the client used. */
-export function redirectLines(matched: EdgePath, redirect: EdgeRedirect, portOf: (port: number) => number): string[] {
+export function redirectLines(
+  matched: PathMatch,
+  redirect: RedirectAction,
+  portOf: (port: number) => number,
+): string[] {
   const { status, location, keepsQuery, scheme, host, port, path } = redirect;
   if (location !== undefined) return locationLines(status, location, keepsQuery);
   const at = (number: number) => (scheme && ownPorts[scheme] === number ? '' : `:${number}`);

@@ -1,12 +1,12 @@
 /** What a rule asks for beyond the host, as HAProxy's conditions. Patterns of users are written as numbers, or as regular expressions between brackets. Pure. */
-import type { EdgeValueMatch } from '../../../networking/proxy/edge-filters.js';
-import type { EdgePath, EdgeRule } from '../../../networking/proxy/edge-table.js';
+import type { ProxyValueMatch } from '../../../networking/proxy/proxy-filters.js';
+import type { PathMatch, ProxyRule } from '../../../networking/proxy/routing-table.js';
 import { hexOf, quoted } from './config-text.js';
 
 const NEVER = '{ always_false }';
 
 /** All of them must hold. */
-export function ruleConditions({ path, method, headers = [], query = [], cookies = [] }: EdgeRule): string {
+export function ruleConditions({ path, method, headers = [], query = [], cookies = [] }: ProxyRule): string {
   return [
     pathCondition(path),
     ...(method === undefined ? [] : [/^[A-Z]+$/.test(method) ? `{ method ${method} }` : NEVER]),
@@ -17,7 +17,7 @@ export function ruleConditions({ path, method, headers = [], query = [], cookies
 }
 
 /** `path`: the expression that yields the request's path. */
-export function pathCondition({ kind, value, ignoresCase }: EdgePath, path = 'var(txn.path)'): string {
+export function pathCondition({ kind, value, ignoresCase }: PathMatch, path = 'var(txn.path)'): string {
   const flag = ignoresCase ? '-i ' : '';
   if (kind === 'regex') return `{ ${path} -m reg ${flag}-- ${quoted(`^(?:${value})`)} }`;
   const lower = ignoresCase ? ',lower' : '';
@@ -29,7 +29,7 @@ export function pathCondition({ kind, value, ignoresCase }: EdgePath, path = 'va
 /** Printable ASCII that needs no escape inside the double quotes of an argument. */
 const isFetchable = (name: string): boolean => /^[!#-[\]-~]+$/.test(name);
 
-function valueCondition(fetch: string, { name, kind, value }: EdgeValueMatch, converters = ''): string {
+function valueCondition(fetch: string, { name, kind, value }: ProxyValueMatch, converters = ''): string {
   if (!isFetchable(name)) return NEVER;
   const found = quoted(`${fetch}("${name}")${converters}`);
   if (kind === 'regex') return `{ ${found} -m reg -- ${quoted(`(?:${value})`)} }`;

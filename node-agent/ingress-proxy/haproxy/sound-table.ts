@@ -1,19 +1,25 @@
 /** Leaves out of an edge table what could be read as something else in HAProxy's files. Whoever makes tables checks this, too; here nothing depends on it. Pure. */
 import { isIP } from 'node:net';
-import { routedPath } from '../../../networking/proxy/canonical-path.js';
-import type { EdgeHost, EdgeListener, EdgePath, EdgeRule, EdgeTable } from '../../../networking/proxy/edge-table.js';
-import type { EdgePool } from '../../../networking/proxy/edge-pool.js';
-import { isHostName, isLine, isToken } from '../../../networking/proxy/edge-texts.js';
-import { closedInstead } from '../../../networking/proxy/guarded-rules.js';
+import { canonicalPathMatch } from '../../../networking/proxy/canonical-path.js';
+import type {
+  VirtualHost,
+  ProxyListener,
+  PathMatch,
+  ProxyRule,
+  RoutingTable,
+} from '../../../networking/proxy/routing-table.js';
+import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
+import { isHostName, isLine, isToken } from '../../../networking/proxy/safe-strings.js';
+import { failClosed } from '../../../networking/proxy/guarded-rules.js';
 import { isName } from './config-text.js';
 
 export interface SoundTable {
-  readonly table: EdgeTable;
+  readonly table: RoutingTable;
   /** What was left out, for people. */
   readonly refused: readonly string[];
 }
 
-export function soundTable(table: EdgeTable): SoundTable {
+export function soundTable(table: RoutingTable): SoundTable {
   const refused: string[] = [];
   const keep = <Part>(parts: readonly Part[], isSound: (part: Part) => boolean, nameOf: (part: Part) => string) =>
     parts.filter((part) => {
@@ -21,20 +27,20 @@ export function soundTable(table: EdgeTable): SoundTable {
       refused.push(JSON.stringify(nameOf(part)));
       return false;
     });
-  const hostsOf = (hosts: readonly EdgeHost[]): EdgeHost[] =>
+  const hostsOf = (hosts: readonly VirtualHost[]): VirtualHost[] =>
     keep(hosts, isSoundHost, ({ name }) => name).map((host) => ({
       ...host,
       rules: host.rules.flatMap((rule) => {
         const [sound] = keep([rule], isSoundRule, ({ source, path }) => `${source} ${path.value}`);
-        if (sound) return [{ ...sound, path: routedPath(sound.path) }];
-        return isName(rule.id) ? closedInstead(rule, false) : [];
+        if (sound) return [{ ...sound, path: canonicalPathMatch(sound.path) }];
+        return isName(rule.id) ? failClosed(rule, false) : [];
       }),
     }));
   const listeners = keep(
     table.listeners,
     ({ id }) => isName(id),
     ({ id }) => id,
-  ).map((listener): EdgeListener => {
+  ).map((listener): ProxyListener => {
     const { serves } = listener;
     if (serves.protocol === 'TCP') return listener;
     if (serves.protocol === 'HTTP') return { ...listener, serves: { ...serves, hosts: hostsOf(serves.hosts) } };
@@ -55,12 +61,12 @@ export function soundTable(table: EdgeTable): SoundTable {
 
 const isSoundHost = ({ name }: { readonly name: string }): boolean => name === '' || isHostName(name);
 
-const isSoundRule = (rule: EdgeRule): boolean => isName(rule.id) && isSoundPath(rule.path) && hasOnlyLines(rule);
+const isSoundRule = (rule: ProxyRule): boolean => isName(rule.id) && isSoundPath(rule.path) && hasOnlyLines(rule);
 
-const isSoundPath = ({ kind, value }: EdgePath): boolean =>
+const isSoundPath = ({ kind, value }: PathMatch): boolean =>
   isToken(value) && (kind === 'regex' || value.startsWith('/'));
 
-export const isSoundPool = ([id, pool]: [string, EdgePool]): boolean =>
+export const isSoundPool = ([id, pool]: [string, BackendPool]): boolean =>
   isName(id) &&
   pool.ends.every(({ address }) => isIP(address) !== 0) &&
   hasOnlyLines(pool.affinity ?? {}) &&

@@ -1,5 +1,5 @@
-/** Converts templates (edge-template.ts) to HAProxy's log formats. Pure. */
-import type { EdgePath } from '../../../networking/proxy/edge-table.js';
+/** Converts templates (template.ts) to HAProxy's log formats. Pure. */
+import type { PathMatch } from '../../../networking/proxy/routing-table.js';
 import {
   headerOfVariable,
   isCapture,
@@ -7,7 +7,7 @@ import {
   parseTemplate,
   type RequestVariable,
   variablesOf,
-} from '../../../networking/proxy/edge-template.js';
+} from '../../../networking/proxy/template.js';
 import { plainFormat, quoted } from './config-text.js';
 import { ASKED_HOST } from './request-rules.js';
 
@@ -46,7 +46,7 @@ export const templateFormat = (template: string): string =>
 const SCRATCH_HEADER = 'x-troupe-capture';
 
 /** Stores the groups of the rule's path that the templates use. */
-export function captureLines({ kind, value, ignoresCase }: EdgePath, templates: readonly string[]): string[] {
+export function captureLines({ kind, value, ignoresCase }: PathMatch, templates: readonly string[]): string[] {
   const groups = kind === 'regex' ? [...new Set(templates.flatMap(variablesOf).filter(isCapture))] : [];
   const regex = quoted(`${ignoresCase ? '(?i)' : ''}^(?:${value}).*`);
   return groups.flatMap((group) => [

@@ -1,5 +1,5 @@
 /** What Prometheus is told of the edge. The names are those of ingress-nginx, so that its dashboards and alerts go on working. Pure. */
-import type { EdgeAction, EdgeHost, EdgeTable } from '../../../networking/proxy/edge-table.js';
+import type { ProxyAction, VirtualHost, RoutingTable } from '../../../networking/proxy/routing-table.js';
 import { type Labels, labelText, metricsText, type Point } from '../../kubelet-api/prometheus-text.js';
 import { BOUNDS, type RequestCounts, type RuleTimes } from './request-counts.js';
 
@@ -9,7 +9,7 @@ const NONE: Labels = { namespace: '', ingress: '', service: '', host: '_', path:
 
 /** `certificateEnds`: by the names of hosts, in seconds since 1970. */
 export function requestMetrics(
-  table: EdgeTable,
+  table: RoutingTable,
   counts: RequestCounts,
   certificateEnds: ReadonlyMap<string, number>,
 ): string {
@@ -38,9 +38,9 @@ export function requestMetrics(
 }
 
 /** The host is `_` for a rule that several have: it may be that of somebody else. */
-function labelsByRule({ listeners, pools }: EdgeTable): ReadonlyMap<string, Labels> {
+function labelsByRule({ listeners, pools }: RoutingTable): ReadonlyMap<string, Labels> {
   const labels = new Map<string, Labels>([['-', NONE]]);
-  const hosts = listeners.flatMap(({ serves }): readonly EdgeHost[] => ('hosts' in serves ? serves.hosts : []));
+  const hosts = listeners.flatMap(({ serves }): readonly VirtualHost[] => ('hosts' in serves ? serves.hosts : []));
   for (const { name, rules } of hosts)
     for (const { id, source, path, action } of rules) {
       const [, namespace = '', ingress = ''] = source.split('/');
@@ -52,7 +52,7 @@ function labelsByRule({ listeners, pools }: EdgeTable): ReadonlyMap<string, Labe
   return labels;
 }
 
-function serviceOf(pools: EdgeTable['pools'], action: EdgeAction): string {
+function serviceOf(pools: RoutingTable['pools'], action: ProxyAction): string {
   const [target] = action.kind === 'forward' ? action.targets : [];
   const source = target && 'pool' in target ? pools[target.pool]?.source : undefined;
   return source?.replace(/^[^/]*\//, '').replace(/:[^:]*$/, '') ?? '';

@@ -6,7 +6,7 @@ import { networkInterfaces } from 'node:os';
 import type { Timer } from '../../../runtime/process/clock.js';
 import { type PodRangeItem, podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
 import { serviceRangeFeed } from '../../../schemas/messages/service-range-feed.js';
-import type { NodePlace } from '../../../networking/services/fronts.js';
+import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
 import {
   MACHINE6_ANNOTATION,
   NETWORKS_ANNOTATION,
@@ -53,7 +53,7 @@ export interface ClusterNetworkOptions extends NodeNetworkOptions {
 interface Followed {
   readonly feeds: HeardFeeds;
   readonly node: string;
-  readonly placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodePlace>;
+  readonly placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodeNetworkContext>;
 }
 
 export class ClusterNetwork {

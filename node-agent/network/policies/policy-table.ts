@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import type { ReadPolicies } from '../../../networking/policies/policy-feed.js';
 import type { PodPolicies } from '../../../networking/policies/node-rules.js';
-import type { Passage } from '../../../networking/policies/passages.js';
+import type { AllowRule } from '../../../networking/policies/compile-policy.js';
 import type { Elements } from '../services/front-elements.js';
 import { digitOf, type FamilyDigit, frontOf, type RuleFamily, ruleFamilies } from '../services/rule-families.js';
 import type { HeldAddress } from './policy-rules.js';
@@ -89,7 +89,7 @@ const NAME_CHARS_MAX = 100;
 const chainName = (name: string): string =>
   name.length <= NAME_CHARS_MAX ? name : `${name.slice(0, name.indexOf('/'))}/${hash('sha1', name)}`;
 
-const rulesOf = (policy: string, passages: readonly Passage[], used: readonly RuleFamily[]): readonly string[] => {
+const rulesOf = (policy: string, passages: readonly AllowRule[], used: readonly RuleFamily[]): readonly string[] => {
   const side = policy.startsWith('in/') ? 'saddr' : 'daddr';
   const rules = passages.flatMap((passage) => used.flatMap((family) => ruleOf(family, side, passage) ?? []));
   return [...new Set(rules)]; // One that names no address is for both.
@@ -98,7 +98,7 @@ const rulesOf = (policy: string, passages: readonly Passage[], used: readonly Ru
 function ruleOf(
   family: RuleFamily,
   side: 'saddr' | 'daddr',
-  { pods, ranges, ports, ends }: Passage,
+  { pods, ranges, ports, ends }: AllowRule,
 ): string | undefined {
   const { ip, digit } = family;
   const known = ranges?.filter((range) => digitOf(range) === digit);

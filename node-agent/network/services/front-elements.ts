@@ -1,6 +1,6 @@
 /** A front → the elements that it has in the maps of the rule table. Pure. */
 import { containsIp, type IpRange, ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
-import type { Front } from '../../../networking/services/fronts.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
 import { endText } from './kept-slots.js';
 import type { PickChain } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
@@ -12,11 +12,11 @@ const protocols = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
 /** `map key` → value, each as nftables reads it; '' for what is in a set. */
 export type Elements = ReadonlyMap<string, string>;
 
-export const frontKey = ({ address, protocol, port }: Pick<Front, 'address' | 'protocol' | 'port'>): string =>
+export const frontKey = ({ address, protocol, port }: Pick<Frontend, 'address' | 'protocol' | 'port'>): string =>
   `${address} . ${protocols[protocol]} . ${port}`;
 
 /** `numberOf`: of an end, for clients that stay with it: the same while the end is there, and never another's. */
-export function elementsOf(front: Front, driver: ServiceDriver, numberOf: (end: string) => number): Elements {
+export function elementsOf(front: Frontend, driver: ServiceDriver, numberOf: (end: string) => number): Elements {
   const { ends, endsFromInside = [], affinitySeconds = 0, whenEmpty, sources = [] } = front;
   const [key, digit] = [frontKey(front), digitOf(front.address)];
   const elements = new Map<string, string>();
@@ -47,7 +47,7 @@ function widest(sources: readonly string[]): readonly string[] {
 
 /** Which chains pick its ends, by the maps that lead there. */
 export function chainsOf(
-  { address, ends, endsFromInside = [], affinitySeconds }: Front,
+  { address, ends, endsFromInside = [], affinitySeconds }: Frontend,
   driver: ServiceDriver,
 ): ReadonlyMap<string, PickChain> {
   const [chains, digit] = [new Map<string, PickChain>(), digitOf(address)];

@@ -6,7 +6,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
 import { splitKey } from '../../../schemas/meta/object.js';
-import type { Place } from '../../../networking/services/chosen-ends.js';
+import type { NodeLocation } from '../../../networking/services/choose-endpoints.js';
 
 interface Check {
   readonly port: number;
@@ -15,7 +15,7 @@ interface Check {
 }
 
 export interface HealthChecksParts {
-  readonly place: Place & { readonly addresses: readonly string[] };
+  readonly place: NodeLocation & { readonly addresses: readonly string[] };
   readonly logger: Logger;
 }
 

@@ -1,15 +1,21 @@
 /** Keeps ends in their slots while others come and go, so that a change of one is a change of few elements. Pure. */
-import type { End } from '../../../networking/services/chosen-ends.js';
+import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 
-export const endText = ({ address, port }: End): string => `${address} . ${port}`;
+export const endText = ({ address, port }: ServiceEndpoint): string => `${address} . ${port}`;
 
 /** `ends`, in an order as near to that of `before` as can be; themselves where they are so. */
-export function inSlotsOf(before: readonly End[], ends: readonly End[]): readonly End[] {
+export function inSlotsOf(
+  before: readonly ServiceEndpoint[],
+  ends: readonly ServiceEndpoint[],
+): readonly ServiceEndpoint[] {
   const placed = placedBeside(before, ends);
   return placed.every((end, slot) => end === ends[slot]) ? ends : placed;
 }
 
-function placedBeside(before: readonly End[], ends: readonly End[]): readonly End[] {
+function placedBeside(
+  before: readonly ServiceEndpoint[],
+  ends: readonly ServiceEndpoint[],
+): readonly ServiceEndpoint[] {
   const left = new Map(ends.map((end) => [endText(end), end]));
   const slots = before.map((old) => {
     const end = left.get(endText(old));
@@ -17,7 +23,7 @@ function placedBeside(before: readonly End[], ends: readonly End[]): readonly En
     return end;
   });
   const added = [...left.values()];
-  const filled: (End | undefined)[] = slots.map((end) => end ?? added.shift());
+  const filled: (ServiceEndpoint | undefined)[] = slots.map((end) => end ?? added.shift());
   const all = [...filled, ...added];
   while (all.length > 0 && all.at(-1) === undefined) all.pop();
   // What is last moves to where one has gone.

@@ -2,7 +2,7 @@
  * What the rule table has, as this agent has made it: nobody reads it back, since that takes seconds where there is much. Only the fronts are kept. Their elements are several times as
  * large, and are made anew when a front changes.
  */
-import type { Front } from '../../../networking/services/fronts.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
 import { changeCommands } from './element-changes.js';
 import { type Elements, elementsOf, frontKey, chainsOf } from './front-elements.js';
 import { endText, inSlotsOf } from './kept-slots.js';
@@ -20,7 +20,7 @@ const FRONTS_AT_ONCE = 250;
 
 export class LoadedFronts {
   /** With their ends in the slots that they have. */
-  readonly #fronts = new Map<string, Front>();
+  readonly #fronts = new Map<string, Frontend>();
   /** Of fronts with affinity alone. */
   readonly #numbers = new Map<string, EndNumbers>();
   readonly #chains = new Set<PickChain>();
@@ -32,14 +32,14 @@ export class LoadedFronts {
   ) {}
 
   /** Commands that make the front so. */
-  put(front: Front): string[] {
+  put(front: Frontend): string[] {
     const key = frontKey(front);
     const before = this.#elementsOf(key);
     const placed = this.#place(key, front);
     return [...this.#newChains(placed), ...changeCommands(this.table, before, this.#elementsOf(key))];
   }
 
-  drop(front: Front): string[] {
+  drop(front: Frontend): string[] {
     const key = frontKey(front);
     const before = this.#elementsOf(key);
     this.#fronts.delete(key);
@@ -48,7 +48,7 @@ export class LoadedFronts {
   }
 
   /** These are all that there are. Nobody is told before `all`. */
-  replace(fronts: readonly Front[]): void {
+  replace(fronts: readonly Frontend[]): void {
     this.#fronts.clear();
     this.#numbers.clear();
     for (const front of fronts) this.#place(frontKey(front), front);
@@ -65,7 +65,7 @@ export class LoadedFronts {
     }
   }
 
-  #place(key: string, front: Front): Front {
+  #place(key: string, front: Frontend): Frontend {
     const before = this.#fronts.get(key);
     const ends = before ? inSlotsOf(before.ends, front.ends) : front.ends;
     const placed = ends === front.ends ? front : { ...front, ends };
@@ -83,11 +83,11 @@ export class LoadedFronts {
   }
 
   /** IPVS leads IPv4 alone. */
-  #driverOf({ address }: Front): ServiceDriver {
+  #driverOf({ address }: Frontend): ServiceDriver {
     return digitOf(address) === 6 ? 'nftables' : this.driver;
   }
 
-  #newChains(front: Front): string[] {
+  #newChains(front: Frontend): string[] {
     const chains = [...chainsOf(front, this.#driverOf(front)).values()].filter((chain) => !this.#chains.has(chain));
     return chains.flatMap((chain) => {
       this.#chains.add(chain);

@@ -3,7 +3,7 @@
  * runs the machine.
  */
 import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
-import { portText } from '../../../networking/services/fronts.js';
+import { portText } from '../../../networking/services/frontends.js';
 
 export interface MachinePortsParts {
   readonly addresses: readonly string[];

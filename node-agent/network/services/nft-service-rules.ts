@@ -1,7 +1,7 @@
 /** Fronts by nftables, difference by difference. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { Front } from '../../../networking/services/fronts.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
 import { runProgram } from '../machine-program.js';
 import { LoadedFronts } from './loaded-fronts.js';
 import { NftSession } from './nft-session.js';
@@ -30,12 +30,12 @@ export class NftServiceRules implements ServiceRules {
     this.#loaded = new LoadedFronts(place.table, place.driver);
   }
 
-  async load(fronts: readonly Front[]): Promise<void> {
+  async load(fronts: readonly Frontend[]): Promise<void> {
     this.#loaded.replace(this.#known(fronts));
     await this.#reload();
   }
 
-  change(fronts: readonly Front[], gone: readonly Front[]): Promise<void> {
+  change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
     const dropped = gone.flatMap((front) => this.#loaded.drop(front));
     const commands = [...dropped, ...this.#known(fronts).flatMap((front) => this.#loaded.put(front))];
     return commands.length > 0 ? this.#run(commands) : Promise.resolve();
@@ -81,7 +81,7 @@ export class NftServiceRules implements ServiceRules {
   }
 
   /** Where pods have no IPv6, neither have Services. */
-  #known(fronts: readonly Front[]): readonly Front[] {
+  #known(fronts: readonly Frontend[]): readonly Frontend[] {
     return this.place.six ? fronts : fronts.filter(({ address }) => digitOf(address) === 4);
   }
 

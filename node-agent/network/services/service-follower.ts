@@ -8,9 +8,9 @@ import {
   serviceFeed,
 } from '../../../schemas/messages/service-feeds.js';
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
-import type { End } from '../../../networking/services/chosen-ends.js';
-import { type ClaimChange, FrontClaims } from '../../../networking/services/front-claims.js';
-import { type Front, frontsOf, type NodePlace } from '../../../networking/services/fronts.js';
+import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
+import { type ClaimChange, FrontendClaims } from '../../../networking/services/frontend-claims.js';
+import { type Frontend, frontendsOf, type NodeNetworkContext } from '../../../networking/services/frontends.js';
 import { zoneFeed } from '../../../schemas/messages/zone-feed.js';
 import { SlicesByService } from '../../../networking/services/slices-by-service.js';
 import type { HeardFeed } from '../../feeds/heard-feed.js';
@@ -26,7 +26,7 @@ const CHECK_MS = 30_000;
 export interface ServiceFollowerParts {
   readonly feeds: Pick<HeardFeeds, 'hear'>;
   readonly rules: ServiceRules;
-  readonly place: NodePlace;
+  readonly place: NodeNetworkContext;
   readonly ports: MachinePorts;
   readonly checks: Pick<HealthChecks, 'isHealthy' | 'note' | 'stop'>;
   readonly flows: Pick<StaleFlows, 'end' | 'stop'>;
@@ -34,11 +34,11 @@ export interface ServiceFollowerParts {
   readonly logger: Logger;
 }
 
-const leftEnds = ({ before, after }: ClaimChange): readonly End[] => {
+const leftEnds = ({ before, after }: ClaimChange): readonly ServiceEndpoint[] => {
   const stay = new Set(after && allEnds(after).map(endText));
   return before?.protocol === 'TCP' ? allEnds(before).filter((end) => !stay.has(endText(end))) : [];
 };
-const allEnds = ({ ends, endsFromInside = [] }: Front): readonly End[] => [...ends, ...endsFromInside];
+const allEnds = ({ ends, endsFromInside = [] }: Frontend): readonly ServiceEndpoint[] => [...ends, ...endsFromInside];
 
 export class ServiceFollower {
   readonly #services: HeardFeed<ServiceItem>;
@@ -46,7 +46,7 @@ export class ServiceFollower {
   readonly #zones: HeardFeed<string>;
   readonly #slicesOf: SlicesByService;
   /** What the rules have. */
-  #claims = new FrontClaims();
+  #claims = new FrontendClaims();
   readonly #changed = new Set<string>();
   /** What the rules have yet to hear of pods besides this machine's own. */
   readonly #others = new Map<'setBridged' | 'setElsewhere', ReadonlySet<string>>();
@@ -65,11 +65,11 @@ export class ServiceFollower {
     this.#slicesOf = new SlicesByService(() => this.#slices.items);
     this.#zones = parts.feeds.hear(zoneFeed);
     this.#services.onChange((keys) => this.#wake(keys));
-    this.#slices.onChange((keys) => this.#wake(keys.flatMap((key) => this.#slicesOf.note(key))));
+    this.#slices.onChange((keys) => this.#wake(keys.flatMap((key) => this.#slicesOf.update(key))));
     this.#zones.onChange((nodes) => {
       if (nodes.includes(parts.place.node)) this.#wake([...this.#services.items.keys()]);
     });
-    this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.note(key))); // Others may hear them already.
+    this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.update(key))); // Others may hear them already.
   }
 
   setBridged(addresses: ReadonlySet<string>): void {
@@ -89,7 +89,7 @@ export class ServiceFollower {
 
   /** What is in force. */
   get told(): {
-    readonly claims: FrontClaims;
+    readonly claims: FrontendClaims;
     readonly problem?: string | undefined;
     readonly changedMs?: number | undefined;
   } {
@@ -148,7 +148,7 @@ export class ServiceFollower {
 
   async #load(): Promise<void> {
     this.#changed.clear();
-    this.#claims = new FrontClaims();
+    this.#claims = new FrontendClaims();
     await this.#claimAll([...this.#services.items.keys()]);
     const fronts = this.#claims.changes().flatMap(({ after }) => after ?? []);
     await this.parts.rules.load(fronts);
@@ -188,7 +188,7 @@ export class ServiceFollower {
     checks.note(key, service, slices);
     this.#claims.put(
       key,
-      service ? frontsOf(service, slices, { ...place, zone: this.zone, listening: ports.listening }) : [],
+      service ? frontendsOf(service, slices, { ...place, zone: this.zone, listening: ports.listening }) : [],
     );
   }
 

@@ -4,8 +4,8 @@
  */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { End } from '../../../networking/services/chosen-ends.js';
-import type { Front } from '../../../networking/services/fronts.js';
+import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
 import { runProgram } from '../machine-program.js';
 import { sources } from '../perl/sources.mjs';
 import { frontKey } from './front-elements.js';
@@ -16,7 +16,7 @@ const SOON_MS = 1_000;
 const AGAIN_MS = 5_000;
 
 export class StaleFlows {
-  readonly #waiting = new Map<string, Front>();
+  readonly #waiting = new Map<string, Frontend>();
   /** End → when it may be forgotten. */
   readonly #left = new Map<string, number>();
   #lookMs = Number.POSITIVE_INFINITY;
@@ -30,7 +30,7 @@ export class StaleFlows {
   ) {}
 
   /** After the rules have them. `left`: ends of TCP that they had before. Nobody waits for it. */
-  end(fronts: readonly Front[], left: readonly End[] = []): void {
+  end(fronts: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
     for (const front of fronts) if (front.protocol === 'UDP') this.#waiting.set(frontKey(front), front);
     if (this.#waiting.size > 0 && !this.#isWorking) void this.#work();
     const untilMs = this.clock.monotonic() + LEFT_MS;
@@ -71,7 +71,7 @@ export class StaleFlows {
     if (this.#left.size > 0) this.#lookAfter(AGAIN_MS);
   }
 
-  async #end(fronts: readonly Front[], left: readonly string[]): Promise<void> {
+  async #end(fronts: readonly Frontend[], left: readonly string[]): Promise<void> {
     await endStaleFlows(fronts, left).catch((error: Error) =>
       this.logger.warn({ error: error.message }, 'clients of pods that have gone may wait for minutes'),
     );
@@ -80,7 +80,7 @@ export class StaleFlows {
 
 /** Answers how many there were. Rejects where the machine has no perl, or the agent no right to it. */
 export async function endStaleFlows(
-  fronts: readonly Pick<Front, 'address' | 'port' | 'ends' | 'endsFromInside'>[],
+  fronts: readonly Pick<Frontend, 'address' | 'port' | 'ends' | 'endsFromInside'>[],
   left: readonly string[] = [],
 ): Promise<number> {
   const lines = fronts

@@ -61,7 +61,7 @@ export function checkTypes(
 ): SourceError[] {
   const checker = new Checker(variables, objectTypes);
   checker.check(expression);
-  checker.settle();
+  checker.resolveTypes();
   return checker.errors;
 }
 
@@ -79,7 +79,7 @@ class Checker {
   ) {}
 
   /** Resolves the type parameters that remain in node types once inference is complete. */
-  settle(): void {
+  resolveTypes(): void {
     for (const node of this.nodes) node.type = this.bindings.resolve(node.type!, true);
   }
 
@@ -197,18 +197,18 @@ class Checker {
 
   private resolve(node: Call, overloads: readonly Overload[], args: readonly CelType[]): CelType {
     const isMember = node.target !== undefined;
-    const fitting: Overload[] = [];
+    const matching: Overload[] = [];
     let result: CelType | undefined;
     for (const overload of overloads) {
       if (overload.isMember !== isMember || overload.parameters.length !== args.length) continue;
       const names = new Map<string, CelType>();
-      const wanted = overload.parameters.map((type) => this.instance(type, names));
+      const wanted = overload.parameters.map((type) => this.instantiate(type, names));
       if (!this.bindings.assignAll(args, wanted)) continue;
-      fitting.push(overload);
-      const type = this.bindings.resolve(this.instance(overload.result, names));
+      matching.push(overload);
+      const type = this.bindings.resolve(this.instantiate(overload.result, names));
       result = result === undefined || typeText(result) === typeText(type) ? type : DYN;
     }
-    node.overloads = fitting;
+    node.overloads = matching;
     return result ?? this.noOverload(node, args, isMember);
   }
 
@@ -222,7 +222,7 @@ class Checker {
   }
 
   /** Instantiates a generic type with fresh type parameters for one call. */
-  private instance(type: CelType, names: Map<string, CelType>): CelType {
+  private instantiate(type: CelType, names: Map<string, CelType>): CelType {
     if (type.kind === 'parameter') {
       const known = names.get(type.name) ?? this.fresh();
       names.set(type.name, known);
@@ -230,7 +230,7 @@ class Checker {
     }
     return type.of.length === 0
       ? type
-      : composite(type.kind, type.name, ...type.of.map((part) => this.instance(part, names)));
+      : composite(type.kind, type.name, ...type.of.map((part) => this.instantiate(part, names)));
   }
 
   /** An item marked with `?` must be an optional. */
@@ -284,20 +284,20 @@ class Checker {
     const range = this.bindings.resolve(this.check(node.range));
     const carried = this.check(node.start);
     const outer = this.variables;
-    this.variables = new Map(outer).set(node.carried, carried);
+    this.variables = new Map(outer).set(node.accumulator, carried);
     const around = this.variables;
     const types = this.iterated(node, range);
     this.variables = new Map(around);
     for (const [i, name] of node.variables.entries()) (this.variables as Map<string, CelType>).set(name, types[i]!);
-    this.wanted(node.condition, BOOL);
-    this.wanted(node.step, carried);
+    this.expectType(node.condition, BOOL);
+    this.expectType(node.step, carried);
     this.variables = around;
     const result = this.check(node.result);
     this.variables = outer;
     return this.bindings.resolve(result);
   }
 
-  private wanted(node: Expression, type: CelType): void {
+  private expectType(node: Expression, type: CelType): void {
     const found = this.check(node);
     if (!this.bindings.assign(type, found)) this.mismatch(node.at, type, found);
   }

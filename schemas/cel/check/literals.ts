@@ -1,5 +1,5 @@
 import { checkFormatCall } from '../library/format-check.js';
-import { whyNoPattern } from '../regex/pattern.js';
+import { findPatternError } from '../regex/pattern.js';
 import { walkExpression } from '../syntax/children.js';
 import type { Call, Expression } from '../syntax/expression.js';
 import type { SourceError } from '../syntax/source-errors.js';
@@ -9,7 +9,7 @@ import { parseDuration, parseTimestamp } from '../values/time.js';
 
 type Test = (text: string) => boolean;
 
-function readable(parse: (text: string) => unknown): Test {
+function parses(parse: (text: string) => unknown): Test {
   return (text) => {
     try {
       return parse(text) !== undefined;
@@ -21,10 +21,10 @@ function readable(parse: (text: string) => unknown): Test {
 }
 
 /** Functions whose first argument is validated at compile time if it is a literal. */
-const readAtOnce: Readonly<Record<string, Test>> = {
-  duration: readable(parseDuration),
-  timestamp: readable(parseTimestamp),
-  matches: (text) => whyNoPattern(text) === undefined,
+const literalValidators: Readonly<Record<string, Test>> = {
+  duration: parses(parseDuration),
+  timestamp: parses(parseTimestamp),
+  matches: (text) => findPatternError(text) === undefined,
 };
 
 /**
@@ -55,7 +55,7 @@ export function checkLiterals(root: Expression): SourceError[] {
 
 function literalErrors({ name, args }: Call): SourceError[] {
   const [first] = args;
-  const test = Object.hasOwn(readAtOnce, name) ? readAtOnce[name] : undefined;
+  const test = Object.hasOwn(literalValidators, name) ? literalValidators[name] : undefined;
   if (!test || first?.kind !== 'literal') return [];
   const good = typeof first.value !== 'string' || test(first.value);
   return good ? [] : [{ at: first.at, message: `invalid ${name} argument` }];

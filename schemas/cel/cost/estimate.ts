@@ -196,7 +196,7 @@ class Estimator {
     const cost = plus(this.cost(node.range), this.cost(node.start));
     const outer = this.variables;
     const start = this.known.get(node.start);
-    const carried = new Map(outer).set(node.carried, { ...start, size: this.size(node.start) });
+    const carried = new Map(outer).set(node.accumulator, { ...start, size: this.size(node.start) });
     const turn = new Map(carried);
     for (const [i, name] of node.variables.entries()) turn.set(name, this.iterated(node, i));
     this.variables = turn;
@@ -210,7 +210,7 @@ class Estimator {
   }
 
   private folded(node: Fold, count: Size): Known {
-    const isBinding = node.range.kind === 'list' && node.range.items.length === 0 && node.carried !== '@result';
+    const isBinding = node.range.kind === 'list' && node.range.items.length === 0 && node.accumulator !== '@result';
     if (isBinding) return { size: this.size(node.result), entries: this.known.get(node.result)?.entries };
     if (node.start.kind === 'literal') return { size: this.size(node.start) };
     if (node.start.kind !== 'list' && node.start.kind !== 'map') return {};

@@ -3,7 +3,7 @@ import { containsIp, type IpAddress, type IpRange, ipText, parseIpRange } from '
 import { Failure } from '../values/failure.js';
 import { Extension } from '../values/value.js';
 import { quoted } from '../../go/quote.js';
-import { reading } from './costs.js';
+import { stringCost } from './costs.js';
 import type { Cost, Definition } from './overload.js';
 
 type Ip = Pick<IpAddress, 'family' | 'value'>;
@@ -101,10 +101,10 @@ const isLinkLocalMulticast = (ip: Ip) =>
 const isGlobalUnicast = (ip: Ip) =>
   ip.value !== 0n && !(isV4(ip) && ip.value === 0xffffffffn) && !isLoopback(ip) && !isMulticast(ip) && !isLinkLocal(ip);
 
-const parsing = reading(0);
+const parsing = stringCost(0);
 /** The cost of comparing two addresses, plus parsing the second if it is a string. */
 function within(base: number, isText: boolean): Cost {
-  const text = reading(1);
+  const text = stringCost(1);
   return {
     actual: (args) => base + (isText ? text.actual(args) : 0),
     estimated: (call) => base + (isText ? text.estimated(call) : 0),
@@ -116,7 +116,7 @@ const containsCidr = (outer: Cidr, { range, address }: Cidr) =>
 export const addressFunctions: readonly Definition[] = [
   ['ip(string): IP', ([text]) => addressOf(text), parsing],
   ['isIP(string): bool', ([text]) => succeeds(addressOf, text), parsing],
-  ['ip.isCanonical(string): bool', ([text]) => String(addressOf(text)) === text, reading(0, 2)],
+  ['ip.isCanonical(string): bool', ([text]) => String(addressOf(text)) === text, stringCost(0, 2)],
   ['string(IP): string', ([address]) => String(address)],
   ['IP family(): int', ([{ ip }]) => (isV4(ip) ? 4n : 6n)],
   ['IP isUnspecified(): bool', ([{ ip }]) => ip.value === 0n],

@@ -24,7 +24,7 @@ const selecting: Cost = {
   estimated: (call) => selectorCost(call.size(1).max),
 };
 
-function needed(text: string, what: string): string {
+function requireNonEmpty(text: string, what: string): string {
   if (trimSpace(text) === '') throw new Failure(`${what} must not be empty`);
   return text;
 }
@@ -47,13 +47,19 @@ const narrowed = (part: Part, cost?: Cost): Definition => [
 ];
 
 export const authorizerFunctions: readonly Definition[] = [
-  [`${AUTHORIZER} path(string): ${PATH}`, ([authorizer, path]) => new PathCheck(authorizer, needed(path, 'path'))],
+  [
+    `${AUTHORIZER} path(string): ${PATH}`,
+    ([authorizer, path]) => new PathCheck(authorizer, requireNonEmpty(path, 'path')),
+  ],
   [`${AUTHORIZER} group(string): ${GROUP}`, ([authorizer, group]) => new GroupCheck(authorizer, group)],
   [
     `${AUTHORIZER} serviceAccount(string, string): ${AUTHORIZER}`,
     ([authorizer, namespace, name]) => accountOf(authorizer, namespace, name),
   ],
-  [`${GROUP} resource(string): ${RESOURCE}`, ([group, resource]) => group.resource(needed(resource, 'resource'))],
+  [
+    `${GROUP} resource(string): ${RESOURCE}`,
+    ([group, resource]) => group.resource(requireNonEmpty(resource, 'resource')),
+  ],
   narrowed('subresource'),
   narrowed('namespace'),
   narrowed('name'),

@@ -4,10 +4,10 @@ import { ListValue } from '../values/list-value.js';
 import { MapValue } from '../values/map-value.js';
 import type { Meter } from '../values/meter.js';
 import { toInt, toUint } from '../values/numbers.js';
-import { formatDuration, formatTimestamp, inRange, parseDuration, parseTimestamp } from '../values/time.js';
+import { formatDuration, formatTimestamp, checkedTimestamp, parseDuration, parseTimestamp } from '../values/time.js';
 import { typeNameOf } from '../values/type-name.js';
 import { type Duration, type Timestamp, TypeValue, type Uint, type Value } from '../values/value.js';
-import { reading } from './costs.js';
+import { stringCost } from './costs.js';
 import { formatDouble } from './double-text.js';
 import type { Definition } from './overload.js';
 
@@ -78,7 +78,7 @@ const size: Definition[1] = ([value], meter) => {
   return BigInt(count);
 };
 
-const readingText = reading(0);
+const readingText = stringCost(0);
 
 export const conversions: readonly Definition[] = [
   ...['bytes', 'list(A)', 'map(A, B)', 'string'].flatMap((type): Definition[] => [
@@ -122,7 +122,7 @@ export const conversions: readonly Definition[] = [
   ['string(timestamp): string', ([value]) => formatTimestamp(value)],
   ['string(uint): string', ([value]) => String((value as Uint).value)],
   ['timestamp(timestamp): timestamp', same],
-  ['timestamp(int): timestamp', ([value]) => inRange(Number(value), 0)],
+  ['timestamp(int): timestamp', ([value]) => checkedTimestamp(Number(value), 0)],
   ['timestamp(string): timestamp', ([text]) => parseTimestamp(text) ?? badText('google.protobuf.Timestamp')],
   ['uint(uint): uint', same],
   ['uint(double): uint', ([value]) => truncated(value, 'uint')],

@@ -17,7 +17,7 @@ export function sizeOf(value: Value): number {
 }
 
 /** The cost of traversing a string argument `times_` times. */
-export function reading(argument: number, times_ = 1, resultSize?: Cost['resultSize']): Cost {
+export function stringCost(argument: number, times_ = 1, resultSize?: Cost['resultSize']): Cost {
   const factor = PER_CHARACTER * times_;
   return {
     actual: (args) => Math.ceil(sizeOf(args[argument]!) * factor),
@@ -28,17 +28,17 @@ export function reading(argument: number, times_ = 1, resultSize?: Cost['resultS
 
 /** The result is no larger than the first argument. */
 export const sameSize = (call: CallSizes): Size => call.size(0);
-export const toSameSize = reading(0, 1, sameSize);
+export const sameSizeCost = stringCost(0, 1, sameSize);
 
 /** For `startsWith` and `endsWith`. The estimate is based on the prefix or suffix. */
-export const affix: Cost = { ...reading(0), estimated: reading(1).estimated };
+export const affixCost: Cost = { ...stringCost(0), estimated: stringCost(1).estimated };
 
-export const containing: Cost = {
+export const containsCost: Cost = {
   actual: ([text, part]) => Math.ceil(sizeOf(text!) * PER_CHARACTER) * Math.ceil(sizeOf(part!) * PER_CHARACTER),
   estimated: (call) => times(scaled(call.size(0).max, PER_CHARACTER), scaled(call.size(1).max, PER_CHARACTER)),
 };
 
-export function matching(resultSize?: Cost['resultSize']): Cost {
+export function regexCost(resultSize?: Cost['resultSize']): Cost {
   const cost = (text: number, pattern: number) =>
     times(scaled(plus(text, 1), PER_CHARACTER), scaled(pattern, PER_PATTERN_CHARACTER));
   return {
@@ -49,24 +49,24 @@ export function matching(resultSize?: Cost['resultSize']): Cost {
 }
 
 /** The cost of equality tests and string comparisons. */
-export const comparing: Cost = {
+export const comparisonCost: Cost = {
   actual: ([a, b]) => Math.ceil(Math.min(sizeOf(a!), sizeOf(b!)) * PER_CHARACTER),
   estimated: (call) => scaled(Math.min(call.size(0).max, call.size(1).max), PER_CHARACTER),
 };
 
-export const joiningTexts: Cost = {
+export const stringConcatCost: Cost = {
   actual: ([a, b]) => Math.ceil((sizeOf(a!) + sizeOf(b!)) * PER_CHARACTER),
   estimated: (call) => scaled(plus(call.size(0).max, call.size(1).max), PER_CHARACTER),
   resultSize: (call) => addSizes(call.size(0), call.size(1)),
 };
 
-export const joiningLists: Cost = { actual: () => 1, estimated: () => 1, resultSize: joiningTexts.resultSize };
+export const listConcatCost: Cost = { actual: () => 1, estimated: () => 1, resultSize: stringConcatCost.resultSize };
 
 /** One unit per item of the second argument. */
-export const searching: Cost = { actual: ([, list]) => sizeOf(list!), estimated: (call) => call.size(1).max };
+export const membershipCost: Cost = { actual: ([, list]) => sizeOf(list!), estimated: (call) => call.size(1).max };
 
 /** One pass over a list (`sum`, `min`, `indexOf` and similar). */
-export const scanning: Cost = {
+export const listScanCost: Cost = {
   actual: ([list]) => weightOf(list!),
   estimated: (call) => {
     const item = call.itemSize(0);
@@ -88,7 +88,7 @@ function weightOf(value: Value): number {
 }
 
 /** `factor` units for each pair of items from two lists. */
-export const pairing = (factor: number): Cost => ({
+export const pairwiseCost = (factor: number): Cost => ({
   actual: ([a, b]) => 1 + sizeOf(a!) * sizeOf(b!) * factor,
   estimated: (call) => plus(scaled(times(call.size(0).max, call.size(1).max), factor), 1),
 });
@@ -96,7 +96,7 @@ export const pairing = (factor: number): Cost => ({
 const listCost = (size: number, factor: number) => plus(scaled(size, factor), 1 + NEW_LIST);
 
 /** The cost of making a new list whose size follows from the arguments. */
-export function makingList(actual: (args: readonly Value[]) => number, estimated: (call: CallSizes) => Size): Cost {
+export function newListCost(actual: (args: readonly Value[]) => number, estimated: (call: CallSizes) => Size): Cost {
   return {
     actual: (args) => listCost(actual(args), 1),
     estimated: (call) => listCost(estimated(call).max, 1),
@@ -108,7 +108,7 @@ export function makingList(actual: (args: readonly Value[]) => number, estimated
  * The cost of building a list by comparing all pairs of items in `argument`. Strings cost more, which Kubernetes'
  * estimate ignores for some functions (`estimatesText`).
  */
-export function comparingAll(argument: number, estimatesText = true): Cost {
+export function allPairsCost(argument: number, estimatesText = true): Cost {
   const factorOf = (isText: boolean) => (isText ? 2 + PER_CHARACTER : 2);
   return {
     actual: (args) => {
@@ -124,7 +124,7 @@ export function comparingAll(argument: number, estimatesText = true): Cost {
   };
 }
 
-export const flattening = (isDeep: boolean): Cost => ({
+export const flattenCost = (isDeep: boolean): Cost => ({
   actual: ([list, depth = 1n]) => Math.max(0, sizeOf(list!) * Number(depth)) + 1 + NEW_LIST,
   estimated: (call) => listCost(call.size(0).max, isDeep ? call.literal(1, SIZE_MAX) : 1),
   resultSize: sameSize,

@@ -19,7 +19,7 @@ const plain: readonly Kind[] = [
   'null',
 ];
 
-const takes: Readonly<Record<string, readonly Kind[]>> = {
+const acceptedKinds: Readonly<Record<string, readonly Kind[]>> = {
   s: plain,
   d: ['int', 'uint'],
   f: ['double', 'string'],
@@ -40,7 +40,7 @@ export function checkFormatCall({ target, args, at }: Call): SourceError[] {
   try {
     writeFormat(target.value, list.items.length, (clause, _, argument) => {
       used++;
-      const bad = unfit(list.items[argument]!, clause.toLowerCase());
+      const bad = findUnsupportedArgument(list.items[argument]!, clause.toLowerCase());
       if (!bad) return '';
       blamed = bad.at;
       throw new Failure(badArgument(clause, bad.type!.name));
@@ -55,9 +55,9 @@ export function checkFormatCall({ target, args, at }: Call): SourceError[] {
 }
 
 /** Returns the argument, or the element nested in it, that the clause does not accept. */
-function unfit(node: Expression, clause: string): Expression | undefined {
+function findUnsupportedArgument(node: Expression, clause: string): Expression | undefined {
   const { kind } = node.type!;
-  if (kind !== 'dyn' && !takes[clause]!.includes(kind)) return node;
+  if (kind !== 'dyn' && !acceptedKinds[clause]!.includes(kind)) return node;
   if (clause !== 's') return undefined;
   const inner =
     node.kind === 'list'
@@ -66,7 +66,7 @@ function unfit(node: Expression, clause: string): Expression | undefined {
         ? node.entries.flatMap(({ key, value }) => [key, value])
         : [];
   for (const part of inner) {
-    const bad = unfit(part, clause);
+    const bad = findUnsupportedArgument(part, clause);
     if (bad) return bad;
   }
   return undefined;

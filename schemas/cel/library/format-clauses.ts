@@ -32,7 +32,7 @@ export function writeFormat(format: string, argumentsCount: number, write: Write
 
 const badPrecision = (why: string) => `could not parse formatting clause: error while parsing precision: ${why}`;
 
-const wants: Readonly<Record<string, string>> = {
+const typeErrorByClause: Readonly<Record<string, string>> = {
   s: 'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
   d: 'decimal clause can only be used on integers',
   f: 'fixed-point clause can only be used on doubles',
@@ -44,5 +44,5 @@ const wants: Readonly<Record<string, string>> = {
 
 /** The message for an argument of the wrong type. */
 export function badArgument(clause: string, typeName: string): string {
-  return `error during formatting: ${wants[clause.toLowerCase()]}, was given ${typeName}`;
+  return `error during formatting: ${typeErrorByClause[clause.toLowerCase()]}, was given ${typeName}`;
 }

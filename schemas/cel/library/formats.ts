@@ -58,7 +58,7 @@ const formats = new Map<string, NamedFormat>(
   ).map(([name, length, rule]) => [name, new NamedFormat(name, length, rule)]),
 );
 
-function complaints(format: NamedFormat, text: string): Optional {
+function validate(format: NamedFormat, text: string): Optional {
   const messages = format.rule(text);
   return messages.length === 0 ? NONE : new Optional(new ItemList([...messages]));
 }
@@ -75,5 +75,5 @@ const FORMAT = 'kubernetes.NamedFormat';
 export const formatFunctions: readonly Definition[] = [
   [`format.named(string): optional(${FORMAT})`, ([name]) => new Optional(formats.get(name))],
   ...Array.from(formats, ([name, format]): Definition => [`format.${name}(): ${FORMAT}`, () => format]),
-  [`${FORMAT} validate(string): optional(list(string))`, ([format, text]) => complaints(format, text), validating],
+  [`${FORMAT} validate(string): optional(list(string))`, ([format, text]) => validate(format, text), validating],
 ];

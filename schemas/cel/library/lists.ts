@@ -5,7 +5,7 @@ import { ItemList, ListValue } from '../values/list-value.js';
 import type { Meter } from '../values/meter.js';
 import { typeNameOf } from '../values/type-name.js';
 import { Duration, Optional, Uint, type Value } from '../values/value.js';
-import { comparingAll, flattening, makingList, pairing, sameSize, scanning, sizeOf } from './costs.js';
+import { allPairsCost, flattenCost, newListCost, pairwiseCost, sameSize, listScanCost, sizeOf } from './costs.js';
 import { isIn } from './operators.js';
 import { exactly, SIZE_MAX } from '../cost/size.js';
 import type { Definition } from './overload.js';
@@ -90,7 +90,7 @@ function unwrap(list: ListValue): ListValue {
 const ordered = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'];
 const zeros: Readonly<Record<string, Value>> = { int: 0n, uint: new Uint(0n), double: 0, duration: new Duration(0n) };
 
-const sliced = makingList(
+const sliced = newListCost(
   ([list, start, end]) => Math.max(0, Math.min(Number(end), sizeOf(list!)) - Math.max(0, Number(start))),
   (call) => {
     const size = call.literal(2, call.size(0).max) - call.literal(1, 0);
@@ -98,32 +98,32 @@ const sliced = makingList(
     return exactly(size < 0 ? SIZE_MAX + size : size);
   },
 );
-const ranged = makingList(
+const ranged = newListCost(
   ([end]) => Math.max(0, Number(end)),
   (call) => exactly(call.literal(0, SIZE_MAX)),
 );
-const reversed = makingList(([list]) => sizeOf(list!), sameSize);
+const reversed = newListCost(([list]) => sizeOf(list!), sameSize);
 
 export const listFunctions: readonly Definition[] = [
   ...ordered.flatMap((type): Definition[] => [
-    [`list(${type}) isSorted(): bool`, ([list]) => isSorted(list), scanning],
-    [`list(${type}) max(): ${type}`, ([list]) => extreme(list, 'max', 1), scanning],
-    [`list(${type}) min(): ${type}`, ([list]) => extreme(list, 'min', -1), scanning],
-    [`list(${type}) sort(): list(${type})`, ([list]) => sorted(list, list), comparingAll(0)],
-    [`list(T) @sortByAssociatedKeys(list(${type})): list(T)`, ([list, keys]) => sorted(list, keys), comparingAll(1)],
+    [`list(${type}) isSorted(): bool`, ([list]) => isSorted(list), listScanCost],
+    [`list(${type}) max(): ${type}`, ([list]) => extreme(list, 'max', 1), listScanCost],
+    [`list(${type}) min(): ${type}`, ([list]) => extreme(list, 'min', -1), listScanCost],
+    [`list(${type}) sort(): list(${type})`, ([list]) => sorted(list, list), allPairsCost(0)],
+    [`list(T) @sortByAssociatedKeys(list(${type})): list(T)`, ([list, keys]) => sorted(list, keys), allPairsCost(1)],
   ]),
   ...Object.entries(zeros).map(([type, zero]): Definition => {
     const sum = (list: ListValue, meter: Meter) => itemsOf(list).reduce((a, b) => add([a, b], meter), zero);
-    return [`list(${type}) sum(): ${type}`, ([list], meter) => sum(list, meter), scanning];
+    return [`list(${type}) sum(): ${type}`, ([list], meter) => sum(list, meter), listScanCost];
   }),
-  ['list(A) indexOf(A): int', ([list, item], meter) => positionOf(list, item, meter, false), scanning],
-  ['list(A) lastIndexOf(A): int', ([list, item], meter) => positionOf(list, item, meter, true), scanning],
+  ['list(A) indexOf(A): int', ([list, item], meter) => positionOf(list, item, meter, false), listScanCost],
+  ['list(A) lastIndexOf(A): int', ([list, item], meter) => positionOf(list, item, meter, true), listScanCost],
   ['list(T) slice(int, int): list(T)', ([list, start, end]) => slice(list, start, end), sliced],
-  ['list(list(T)) flatten(): list(T)', ([list], meter) => new ItemList(flatten(list, 1n, meter)), flattening(false)],
+  ['list(list(T)) flatten(): list(T)', ([list], meter) => new ItemList(flatten(list, 1n, meter)), flattenCost(false)],
   [
     'list(dyn) flatten(int): list(dyn)',
     ([list, depth], meter) => new ItemList(flatten(list, depth, meter)),
-    flattening(true),
+    flattenCost(true),
   ],
   [
     'lists.range(int): list(int)',
@@ -131,20 +131,20 @@ export const listFunctions: readonly Definition[] = [
     ranged,
   ],
   ['list(T) reverse(): list(T)', ([list]) => new ItemList(itemsOf(list).reverse()), reversed],
-  ['list(T) distinct(): list(T)', ([list], meter) => distinct(list, meter), comparingAll(0, false)],
+  ['list(T) distinct(): list(T)', ([list], meter) => distinct(list, meter), allPairsCost(0, false)],
   ['list(V) first(): optional(V)', ([list]) => new Optional(list.size > 0 ? list.at(0) : undefined)],
   ['list(V) last(): optional(V)', ([list]) => new Optional(list.size > 0 ? list.at(list.size - 1) : undefined)],
   ['optional.unwrap(list(optional(V))): list(V)', ([list]) => unwrap(list)],
   ['list(optional(V)) unwrapOpt(): list(V)', ([list]) => unwrap(list)],
-  ['sets.contains(list(T), list(T)): bool', ([list, items], meter) => containsAll(list, items, meter), pairing(1)],
+  ['sets.contains(list(T), list(T)): bool', ([list, items], meter) => containsAll(list, items, meter), pairwiseCost(1)],
   [
     'sets.equivalent(list(T), list(T)): bool',
     ([a, b], meter) => containsAll(a, b, meter) && containsAll(b, a, meter),
-    pairing(2),
+    pairwiseCost(2),
   ],
   [
     'sets.intersects(list(T), list(T)): bool',
     ([a, b], meter) => itemsOf(a).some((item) => isIn(item, b, meter)),
-    pairing(1),
+    pairwiseCost(1),
   ],
 ];

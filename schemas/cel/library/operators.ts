@@ -6,9 +6,9 @@ import { DataMap, MapValue, ObjectValue } from '../values/map-value.js';
 import type { Meter } from '../values/meter.js';
 import { noOperator } from '../values/no-operator.js';
 import { type Arithmetic, calculate, isNumeric, toInt } from '../values/numbers.js';
-import { between, later } from '../values/time.js';
+import { durationBetween, addDuration } from '../values/time.js';
 import { Duration, Timestamp, type Value } from '../values/value.js';
-import { comparing, joiningLists, joiningTexts, searching } from './costs.js';
+import { comparisonCost, listConcatCost, stringConcatCost, membershipCost } from './costs.js';
 import type { Cost, Definition } from './overload.js';
 
 type Run = Definition[1];
@@ -23,17 +23,17 @@ function add(a: Value, b: Value, meter: Meter): Value {
     both.set(b, a.length);
     return both;
   }
-  if (a instanceof Timestamp) return b instanceof Duration ? later(a, b) : noSuchOverload();
+  if (a instanceof Timestamp) return b instanceof Duration ? addDuration(a, b) : noSuchOverload();
   if (!(a instanceof Duration)) return noOperator('_+_', a);
-  if (b instanceof Timestamp) return later(b, a);
+  if (b instanceof Timestamp) return addDuration(b, a);
   return b instanceof Duration ? new Duration(toInt(a.nanos + b.nanos)) : noSuchOverload();
 }
 
 function subtract(a: Value, b: Value): Value {
   if (a instanceof Duration) return b instanceof Duration ? new Duration(toInt(a.nanos - b.nanos)) : noSuchOverload();
   if (!(a instanceof Timestamp)) return noOperator('_-_', a);
-  if (b instanceof Duration) return later(a, new Duration(toInt(-b.nanos)));
-  return b instanceof Timestamp ? between(b, a) : noSuchOverload();
+  if (b instanceof Duration) return addDuration(a, new Duration(toInt(-b.nanos)));
+  return b instanceof Timestamp ? durationBetween(b, a) : noSuchOverload();
 }
 
 const arithmetic =
@@ -63,12 +63,12 @@ const numeric = ['int', 'uint', 'double'];
 const mixed = numeric.flatMap((a) => numeric.filter((b) => a !== b).map((b) => `${a}, ${b}`));
 
 /** Dynamically typed operands may turn out to be strings at run time. */
-const ofScalars: Cost = { actual: comparing.actual, estimated: () => 1 };
+const ofScalars: Cost = { actual: comparisonCost.actual, estimated: () => 1 };
 
 const relations: Definition[] = Object.entries(tests).flatMap(([name, test]) => {
   const run: Run = ([a, b]) => test(compare(a, b, name));
   return [...ordered.map((type) => `${type}, ${type}`), ...mixed].map((types): Definition => {
-    return [`${name}(${types}): bool`, run, /string|bytes/.test(types) ? comparing : ofScalars];
+    return [`${name}(${types}): bool`, run, /string|bytes/.test(types) ? comparisonCost : ofScalars];
   });
 });
 
@@ -116,16 +116,16 @@ export const operators: readonly Definition[] = [
   ['!_(bool): bool', ([value]) => (typeof value === 'boolean' ? !value : noSuchOverload())],
   ['-_(double): double', ([value]) => negate(value)],
   ['-_(int): int', ([value]) => negate(value)],
-  ['_==_(A, A): bool', equals, comparing],
-  ['_!=_(A, A): bool', ([a, b], meter) => !equal(a, b, meter), comparing],
-  ['_+_(bytes, bytes): bytes', plus, joiningTexts],
+  ['_==_(A, A): bool', equals, comparisonCost],
+  ['_!=_(A, A): bool', ([a, b], meter) => !equal(a, b, meter), comparisonCost],
+  ['_+_(bytes, bytes): bytes', plus, stringConcatCost],
   ['_+_(double, double): double', plus],
   ['_+_(duration, duration): duration', plus],
   ['_+_(duration, timestamp): timestamp', plus],
   ['_+_(timestamp, duration): timestamp', plus],
   ['_+_(int, int): int', plus],
-  ['_+_(list(A), list(A)): list(A)', plus, joiningLists],
-  ['_+_(string, string): string', plus, joiningTexts],
+  ['_+_(list(A), list(A)): list(A)', plus, listConcatCost],
+  ['_+_(string, string): string', plus, stringConcatCost],
   ['_+_(uint, uint): uint', plus],
   ['_-_(double, double): double', minus],
   ['_-_(duration, duration): duration', minus],
@@ -137,6 +137,6 @@ export const operators: readonly Definition[] = [
   ...numbers('/', ['double', 'int', 'uint']),
   ...numbers('%', ['int', 'uint']),
   ...relations,
-  ['@in(A, list(A)): bool', contains, searching],
+  ['@in(A, list(A)): bool', contains, membershipCost],
   ['@in(A, map(A, B)): bool', contains],
 ];

@@ -2,7 +2,7 @@ import { isQuantity, nanosOfQuantity, findQuantityError } from '../../meta/quant
 import { Failure } from '../values/failure.js';
 import { INT_MAX, INT_MIN } from '../values/numbers.js';
 import { Extension, type Value } from '../values/value.js';
-import { reading } from './costs.js';
+import { stringCost } from './costs.js';
 import type { Definition } from './overload.js';
 
 const NANOS = 1_000_000_000n;
@@ -78,7 +78,7 @@ const order = ([a, b]: readonly Value[]) => {
 };
 
 const QUANTITY = 'kubernetes.Quantity';
-const parsing = reading(0);
+const parsing = stringCost(0);
 
 export const quantityFunctions: readonly Definition[] = [
   [`quantity(string): ${QUANTITY}`, ([text]) => parse(text), parsing],

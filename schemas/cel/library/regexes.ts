@@ -3,7 +3,7 @@ import { PatternError } from '../regex/syntax.js';
 import { Failure } from '../values/failure.js';
 import { ItemList } from '../values/list-value.js';
 import type { Meter } from '../values/meter.js';
-import { matching } from './costs.js';
+import { regexCost } from './costs.js';
 import type { Definition } from './overload.js';
 
 /** Throws a Failure for a pattern that RE2 rejects. */
@@ -22,12 +22,12 @@ function findAll(text: string, pattern: string, limit: bigint, meter: Meter): st
 }
 
 const matches: Definition[1] = ([text, pattern], meter) => patternOf(pattern, meter).test(text, meter);
-const finding = matching((call) => ({ min: 0, max: call.size(0).max }));
+const finding = regexCost((call) => ({ min: 0, max: call.size(0).max }));
 
 export const regexFunctions: readonly Definition[] = [
   // Kubernetes' estimate ignores this overload.
-  ['matches(string, string): bool', matches, { ...matching(), estimated: () => 1 }],
-  ['string matches(string): bool', matches, matching()],
+  ['matches(string, string): bool', matches, { ...regexCost(), estimated: () => 1 }],
+  ['string matches(string): bool', matches, regexCost()],
   ['string find(string): string', ([text, pattern], meter) => findAll(text, pattern, 1n, meter)[0] ?? '', finding],
   [
     'string findAll(string): list(string)',

@@ -1,7 +1,7 @@
 import { Failure } from '../values/failure.js';
 import { INT_MAX } from '../values/numbers.js';
 import { Extension, type Value } from '../values/value.js';
-import { reading } from './costs.js';
+import { stringCost } from './costs.js';
 import type { Definition } from './overload.js';
 
 type Identifier = string | bigint;
@@ -108,7 +108,7 @@ function isSemver(args: readonly Value[]): boolean {
 
 const asInt = (value: bigint) => (value > INT_MAX ? value - 2n ** 64n : value);
 const SEMVER = 'kubernetes.Semver';
-const parsing = reading(0);
+const parsing = stringCost(0);
 
 export const semverFunctions: readonly Definition[] = [
   [`semver(string): ${SEMVER}`, read, parsing],

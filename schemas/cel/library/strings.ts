@@ -3,7 +3,7 @@ import { Failure } from '../values/failure.js';
 import { ItemList, type ListValue } from '../values/list-value.js';
 import type { Meter } from '../values/meter.js';
 import { shortText } from '../values/short-text.js';
-import { affix, containing, PER_CHARACTER, reading, scanning, toSameSize } from './costs.js';
+import { affixCost, containsCost, PER_CHARACTER, stringCost, listScanCost, sameSizeCost } from './costs.js';
 import { format } from './format-text.js';
 import type { Cost, Definition } from './overload.js';
 import { joinedSize, replacedSize } from './text-sizes.js';
@@ -116,47 +116,47 @@ const escapes: Readonly<Record<string, string>> = {
 // oxlint-disable-next-line no-control-regex
 const quote = (text: string) => `"${text.replace(/[\x07\b\f\n\r\t\v\\"]/g, (character) => escapes[character]!)}"`;
 
-const twice: Cost = reading(0, 2);
-const splitting: Cost = {
-  ...twice,
+const twoPassCost: Cost = stringCost(0, 2);
+const splitCost: Cost = {
+  ...twoPassCost,
   resultSize: (call) => ({ min: 0, max: call.literal(2, call.size(0).max) }),
 };
-const replacing: Cost = { ...twice, resultSize: replacedSize };
+const replaceCost: Cost = { ...twoPassCost, resultSize: replacedSize };
 /** At run time, `join` charges per item. */
-const joining: Cost = { ...joinedSize, actual: () => 0 };
-const quoting: Cost = {
-  ...reading(0),
+const joinCost: Cost = { ...joinedSize, actual: () => 0 };
+const quoteCost: Cost = {
+  ...stringCost(0),
   resultSize: (call) => ({ min: call.size(0).min + 2, max: call.size(0).max * 2 + 2 }),
 };
 
 export const stringFunctions: readonly Definition[] = [
-  ['string contains(string): bool', ([text, part]) => text.includes(part), containing],
-  ['string startsWith(string): bool', ([text, part]) => text.startsWith(part), affix],
-  ['string endsWith(string): bool', ([text, part]) => text.endsWith(part), affix],
+  ['string contains(string): bool', ([text, part]) => text.includes(part), containsCost],
+  ['string startsWith(string): bool', ([text, part]) => text.startsWith(part), affixCost],
+  ['string endsWith(string): bool', ([text, part]) => text.endsWith(part), affixCost],
   ['string charAt(int): string', ([text, index], meter) => charAt(text, index, meter)],
-  ['string indexOf(string): int', ([text, part]) => indexOf(text, part, 0n), scanning],
-  ['string indexOf(string, int): int', ([text, part, from]) => indexOf(text, part, from), scanning],
-  ['string lastIndexOf(string): int', ([text, part]) => lastIndexOf(text, part), scanning],
-  ['string lastIndexOf(string, int): int', ([text, part, from]) => lastIndexOf(text, part, from), scanning],
-  ['string lowerAscii(): string', ([text]) => lowerAscii(text), toSameSize],
-  ['string upperAscii(): string', ([text]) => upperAscii(text), toSameSize],
+  ['string indexOf(string): int', ([text, part]) => indexOf(text, part, 0n), listScanCost],
+  ['string indexOf(string, int): int', ([text, part, from]) => indexOf(text, part, from), listScanCost],
+  ['string lastIndexOf(string): int', ([text, part]) => lastIndexOf(text, part), listScanCost],
+  ['string lastIndexOf(string, int): int', ([text, part, from]) => lastIndexOf(text, part, from), listScanCost],
+  ['string lowerAscii(): string', ([text]) => lowerAscii(text), sameSizeCost],
+  ['string upperAscii(): string', ([text]) => upperAscii(text), sameSizeCost],
   [
     'string replace(string, string): string',
     (args, meter) => replace(args as [string, string, string], meter),
-    replacing,
+    replaceCost,
   ],
   [
     'string replace(string, string, int): string',
     (args, meter) => replace(args as [string, string, string, bigint], meter),
-    replacing,
+    replaceCost,
   ],
-  ['string split(string): list(string)', ([text, separator]) => split(text, separator), splitting],
-  ['string split(string, int): list(string)', ([text, separator, limit]) => split(text, separator, limit), splitting],
-  ['string substring(int): string', ([text, start]) => substring(text, start), toSameSize],
-  ['string substring(int, int): string', ([text, start, end]) => substring(text, start, end), toSameSize],
-  ['string trim(): string', ([text]) => trimSpace(text), toSameSize],
-  ['string format(list(dyn)): string', ([text, values], meter) => format(text, values, meter), reading(0)],
-  ['strings.quote(string): string', ([text]) => quote(text), quoting],
-  ['list(string) join(): string', ([list], meter) => join(list, '', meter), joining],
-  ['list(string) join(string): string', ([list, separator], meter) => join(list, separator, meter), joining],
+  ['string split(string): list(string)', ([text, separator]) => split(text, separator), splitCost],
+  ['string split(string, int): list(string)', ([text, separator, limit]) => split(text, separator, limit), splitCost],
+  ['string substring(int): string', ([text, start]) => substring(text, start), sameSizeCost],
+  ['string substring(int, int): string', ([text, start, end]) => substring(text, start, end), sameSizeCost],
+  ['string trim(): string', ([text]) => trimSpace(text), sameSizeCost],
+  ['string format(list(dyn)): string', ([text, values], meter) => format(text, values, meter), stringCost(0)],
+  ['strings.quote(string): string', ([text]) => quote(text), quoteCost],
+  ['list(string) join(): string', ([list], meter) => join(list, '', meter), joinCost],
+  ['list(string) join(string): string', ([list, separator], meter) => join(list, separator, meter), joinCost],
 ];

@@ -4,7 +4,7 @@ import { Failure } from '../values/failure.js';
 import { ItemList } from '../values/list-value.js';
 import { EntryMap } from '../values/map-value.js';
 import { Extension, type Value } from '../values/value.js';
-import { toSameSize } from './costs.js';
+import { sameSizeCost } from './costs.js';
 import type { Definition } from './overload.js';
 
 class Url extends Extension {
@@ -56,8 +56,8 @@ const HOST_LENGTH_FREE = 260;
 const URL_TYPE = 'kubernetes.URL';
 
 export const urlFunctions: readonly Definition[] = [
-  [`url(string): ${URL_TYPE}`, ([text]) => parse(text), toSameSize],
-  ['isURL(string): bool', ([text]) => requestUriError(text) === undefined, { ...toSameSize, estimated: () => 1 }],
+  [`url(string): ${URL_TYPE}`, ([text]) => parse(text), sameSizeCost],
+  ['isURL(string): bool', ([text]) => requestUriError(text) === undefined, { ...sameSizeCost, estimated: () => 1 }],
   [`${URL_TYPE} getScheme(): string`, ([{ url }]) => url.scheme],
   getter('getHost', 'host'),
   getter('getHostname', 'hostname'),

@@ -1,5 +1,5 @@
 import type { Meter } from '../values/meter.js';
-import { holds, OUTSIDE, type Program } from './program.js';
+import { assertionHolds, OUTSIDE, type Program } from './program.js';
 
 const CHARACTER_COST = 0.3;
 const THREAD_COST = 0.05;
@@ -33,7 +33,7 @@ export class Finder {
     let code = start < text.length ? text.codePointAt(start)! : OUTSIDE;
     this.here.clear();
     this.generation++;
-    this.reach(this.here, this.program.start, start, start === 0 ? OUTSIDE : text.codePointAt(start - 1)!, code);
+    this.addThreads(this.here, this.program.start, start, start === 0 ? OUTSIDE : text.codePointAt(start - 1)!, code);
     for (let i = start; ; ) {
       const after = i + (code > 0xffff ? 2 : 1);
       const next = after < text.length ? text.codePointAt(after)! : OUTSIDE;
@@ -43,7 +43,7 @@ export class Finder {
       if (code === OUTSIDE) return match;
       if (!match)
         // Keep starting threads until the leftmost match is found.
-        this.reach(this.there, this.program.start, after, code, next);
+        this.addThreads(this.there, this.program.start, after, code, next);
       else if (this.there.at.length === 0) return match;
       [this.here, this.there] = [this.there, this.here];
       i = after;
@@ -60,14 +60,14 @@ export class Finder {
       const instruction = this.program.instructions[here.at[rank]!]!;
       if ('done' in instruction) return here.from[rank]; // The remaining threads have lower priority.
       if ('set' in instruction && code !== OUTSIDE && instruction.set.has(code)) {
-        this.reach(there, instruction.next, here.from[rank]!, code, next);
+        this.addThreads(there, instruction.next, here.from[rank]!, code, next);
       }
     }
     return undefined;
   }
 
   /** Adds a thread for every instruction that is reachable from `start` without consuming a character. */
-  private reach(into: Threads, start: number, from: number, before: number, after: number): void {
+  private addThreads(into: Threads, start: number, from: number, before: number, after: number): void {
     const pending = [start];
     while (pending.length > 0) {
       const at = pending.pop()!;
@@ -78,7 +78,7 @@ export class Finder {
       else if (!('assertion' in instruction)) {
         into.at.push(at);
         into.from.push(from);
-      } else if (holds(instruction.assertion, before, after)) pending.push(instruction.next);
+      } else if (assertionHolds(instruction.assertion, before, after)) pending.push(instruction.next);
     }
   }
 }

@@ -1,5 +1,5 @@
 import { perlClasses, posixClasses } from './ascii-classes.js';
-import { foldingCase } from './case-folding.js';
+import { foldCase } from './case-folding.js';
 import { type CharacterSet, negated, rangeSet, union } from './character-set.js';
 import type { Reader } from './reader.js';
 import { PatternError } from './syntax.js';
@@ -12,7 +12,7 @@ const simple: Readonly<Record<string, number>> = { a: 7, f: 12, t: 9, n: 10, r: 
  * Parses an escaped character (`
  * `, `\x41`, `\.`, `\_`). Throws PatternError for an invalid escape.
  */
-export function escapedCharacter(reader: Reader): number {
+export function parseEscapedCharacter(reader: Reader): number {
   const { rest } = reader;
   const hex = /^\\x(?:\{([\da-f]+)\}|([\da-f]{2}))/i.exec(rest);
   const code = hex ? Number.parseInt(hex[1] ?? hex[2]!, 16) : LAST + 1;
@@ -39,10 +39,10 @@ function wrongEscape(rest: string): string {
   return rest.slice(0, 3 + digits.length - significant.length + read);
 }
 
-const fold = (set: CharacterSet, ignoresCase: boolean) => (ignoresCase ? foldingCase(set) : set);
+const fold = (set: CharacterSet, ignoresCase: boolean) => (ignoresCase ? foldCase(set) : set);
 
 /** Parses `\d`, `\W`, `\pL`, `\P{Greek}` or `\p{^Lu}`. Returns undefined if no such class starts here. */
-export function namedClass(reader: Reader, ignoresCase: boolean): CharacterSet | undefined {
+export function parseNamedClass(reader: Reader, ignoresCase: boolean): CharacterSet | undefined {
   const perl = reader.take(/\\([dswDSW])/y)?.[1];
   if (perl) {
     const set = fold(rangeSet(perlClasses[perl.toLowerCase()]!), ignoresCase);
@@ -66,7 +66,7 @@ export function parseClass(reader: Reader, ignoresCase: boolean): CharacterSet {
   const ranges: CharacterSet[] = [];
   // A leading `]` is a literal.
   for (let first = true; first || !reader.take(/\]/y); first = false) {
-    const set = posixClass(reader, ignoresCase) ?? namedClass(reader, ignoresCase);
+    const set = parsePosixClass(reader, ignoresCase) ?? parseNamedClass(reader, ignoresCase);
     if (set) named.push(set);
     else ranges.push(range(reader, whole));
   }
@@ -74,7 +74,7 @@ export function parseClass(reader: Reader, ignoresCase: boolean): CharacterSet {
   return isNegated ? negated(set) : set;
 }
 
-function posixClass(reader: Reader, ignoresCase: boolean): CharacterSet | undefined {
+function parsePosixClass(reader: Reader, ignoresCase: boolean): CharacterSet | undefined {
   const name = reader.takeBetween('[:', ':]');
   if (name === undefined) return undefined;
   const plain = name.replace(/^\^/, '');
@@ -92,7 +92,7 @@ function range(reader: Reader, whole: string): CharacterSet {
 }
 
 function classCharacter(reader: Reader, whole: string): number {
-  if (reader.text[reader.at] === '\\') return escapedCharacter(reader);
+  if (reader.text[reader.at] === '\\') return parseEscapedCharacter(reader);
   const character = reader.take(/./suy);
   if (!character) throw new PatternError('missing closing ]', whole);
   return character[0].codePointAt(0)!;

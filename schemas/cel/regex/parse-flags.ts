@@ -21,7 +21,7 @@ interface FlagChange {
  * Parses a construct that starts with `(?`: a flag change such as `(?i)`, or a group opener such as `(?:`, `(?i-s:` or
  * `(?P<name>`.
  */
-export function flagsGroup(reader: Reader): FlagChange & { readonly isGroup: boolean } {
+export function parseFlagsGroup(reader: Reader): FlagChange & { readonly isGroup: boolean } {
   const { rest } = reader;
   if (reader.take(/\(\?P?<(?=.)/sy)) {
     const name = reader.take(/[^>]*>/y);
@@ -34,7 +34,7 @@ export function flagsGroup(reader: Reader): FlagChange & { readonly isGroup: boo
   throw new PatternError('invalid or unsupported Perl syntax', wrong);
 }
 
-export function changed(flags: Flags, { on, off }: FlagChange): Flags {
+export function applyFlagChange(flags: Flags, { on, off }: FlagChange): Flags {
   const value = (flag: keyof Flags) => (on.includes(flag) || flags[flag]) && !off.includes(flag);
   return { i: value('i'), m: value('m'), s: value('s'), U: value('U') };
 }

@@ -1,7 +1,7 @@
-import { foldingCase } from './case-folding.js';
+import { foldCase } from './case-folding.js';
 import { negated, rangeSet } from './character-set.js';
-import { escapedCharacter, namedClass, parseClass } from './parse-class.js';
-import { changed, type Flags, flagsGroup } from './parse-flags.js';
+import { parseEscapedCharacter, parseNamedClass, parseClass } from './parse-class.js';
+import { applyFlagChange, type Flags, parseFlagsGroup } from './parse-flags.js';
 import { Reader } from './reader.js';
 import { Repetitions } from './repetitions.js';
 import { type Assertion, DEPTH_MAX, PatternError, type Regex } from './syntax.js';
@@ -41,9 +41,9 @@ class Parser {
       if (repetitions.apply(sequence, flags.U)) continue;
       if (reader.take(/\|/y)) sequences.push([]);
       else if (reader.text.startsWith('(?', reader.at)) {
-        const { isGroup, ...change } = flagsGroup(reader);
-        if (isGroup) sequence.push(this.group(changed(flags, change), depth));
-        else flags = changed(flags, change); // Applies to the rest of this group.
+        const { isGroup, ...change } = parseFlagsGroup(reader);
+        if (isGroup) sequence.push(this.group(applyFlagChange(flags, change), depth));
+        else flags = applyFlagChange(flags, change); // Applies to the rest of this group.
       } else this.piece(sequence, flags, depth);
     }
     return repetitions.joined(sequences);
@@ -77,12 +77,12 @@ class Parser {
   private escape(flags: Flags): Regex {
     const assertion = this.reader.take(/\\([AzbB])/y);
     if (assertion) return { kind: 'assertion', assertion: escapedAssertions[assertion[1]!]! };
-    const set = namedClass(this.reader, flags.i);
-    return set ? { kind: 'set', set } : literal(escapedCharacter(this.reader), flags);
+    const set = parseNamedClass(this.reader, flags.i);
+    return set ? { kind: 'set', set } : literal(parseEscapedCharacter(this.reader), flags);
   }
 }
 
 function literal(code: number, flags: Flags): Regex {
   const set = rangeSet([[code, code]]);
-  return { kind: 'set', set: flags.i ? foldingCase(set) : set };
+  return { kind: 'set', set: flags.i ? foldCase(set) : set };
 }

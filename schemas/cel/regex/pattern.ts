@@ -6,17 +6,17 @@ import { PatternError } from './syntax.js';
 import { Tester } from './tester.js';
 
 /** The total size of all cached patterns, in instructions plus characters: about 10 MB. */
-const REMEMBERED_MAX = 200_000;
-const known = new Map<string, Pattern>();
-let remembered = 0;
+const CACHE_SIZE_MAX = 200_000;
+const cache = new Map<string, Pattern>();
+let cacheSize = 0;
 
-function remember(text: string, pattern: Pattern): void {
-  known.set(text, pattern);
-  remembered += pattern.size;
-  for (const [oldest, { size }] of known) {
-    if (remembered <= REMEMBERED_MAX) return;
-    known.delete(oldest);
-    remembered -= size;
+function addToCache(text: string, pattern: Pattern): void {
+  cache.set(text, pattern);
+  cacheSize += pattern.size;
+  for (const [oldest, { size }] of cache) {
+    if (cacheSize <= CACHE_SIZE_MAX) return;
+    cache.delete(oldest);
+    cacheSize -= size;
   }
 }
 
@@ -39,11 +39,11 @@ export class Pattern {
 
   /** Throws PatternError, with Go's message. */
   static of(text: string, meter?: Meter): Pattern {
-    const found = known.get(text);
+    const found = cache.get(text);
     if (found) return found;
     meter?.charge(text.length);
     const pattern = new Pattern(text);
-    remember(text, pattern);
+    addToCache(text, pattern);
     return pattern;
   }
 
@@ -71,7 +71,7 @@ export class Pattern {
 }
 
 /** Returns Go's error message for an invalid pattern, or undefined for a valid one. */
-export function whyNoPattern(text: string): string | undefined {
+export function findPatternError(text: string): string | undefined {
   try {
     Pattern.of(text);
     return undefined;

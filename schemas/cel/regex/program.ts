@@ -62,7 +62,7 @@ const isWord = (code: number) =>
 /** Stands for the position before the start or after the end of the text. */
 export const OUTSIDE = -1;
 
-export function holds(assertion: Assertion, before: number, after: number): boolean {
+export function assertionHolds(assertion: Assertion, before: number, after: number): boolean {
   if (assertion === 'text start') return before === OUTSIDE;
   if (assertion === 'text end') return after === OUTSIDE;
   if (assertion === 'line start') return before === OUTSIDE || before === 10;

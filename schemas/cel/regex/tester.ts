@@ -1,5 +1,5 @@
 import type { Meter } from '../values/meter.js';
-import { holds, kindOf, OUTSIDE, type Program } from './program.js';
+import { assertionHolds, kindOf, OUTSIDE, type Program } from './program.js';
 
 /** A DFA state: the active instructions at one text position, and the transitions computed so far. */
 interface State {
@@ -13,18 +13,18 @@ interface State {
  * The size of a pattern's state cache, in stored numbers: a few hundred kB. Few patterns need more than a tenth of it.
  * A pattern that exceeds it gets slower, but uses no more memory.
  */
-const ROOM = 20_000;
+const CACHE_SIZE_MAX = 20_000;
 const STEP_COST = 0.1;
 const STATE_COST = 1;
 
 /** Tests whether a text contains a match, using a lazily built DFA. The time is proportional to the text length. */
 export class Tester {
-  private readonly found: State = this.stateOf([], OUTSIDE);
+  private readonly matched: State = this.stateOf([], OUTSIDE);
   private states = new Map<string, State>();
   private initial = this.stateOf([], OUTSIDE);
   private readonly seen: Uint32Array;
   private generation = 0;
-  private room = ROOM;
+  private cacheSpaceLeft = CACHE_SIZE_MAX;
 
   constructor(private readonly program: Program) {
     this.seen = new Uint32Array(program.instructions.length);
@@ -38,16 +38,16 @@ export class Tester {
       if (code > 0xffff) i++;
       const known = code < 128 ? state.ascii[code] : state.others.get(code);
       state = known ?? this.advance(state, code, meter);
-      if (state === this.found) return true;
+      if (state === this.matched) return true;
     }
-    return (state.others.get(OUTSIDE) ?? this.advance(state, OUTSIDE, meter)) === this.found;
+    return (state.others.get(OUTSIDE) ?? this.advance(state, OUTSIDE, meter)) === this.matched;
   }
 
   private advance(state: State, code: number, meter: Meter | undefined): State {
     const next = this.next(state, code, meter);
     if (code >= 0 && code < 128) state.ascii[code] = next;
-    else if (this.room > 0) {
-      this.room -= 4;
+    else if (this.cacheSpaceLeft > 0) {
+      this.cacheSpaceLeft -= 4;
       state.others.set(code, next);
     }
     return next;
@@ -66,29 +66,29 @@ export class Tester {
       this.seen[at] = this.generation;
       steps++;
       const instruction = instructions[at]!;
-      if ('done' in instruction) return this.found;
+      if ('done' in instruction) return this.matched;
       if ('first' in instruction) pending.push(instruction.second, instruction.first);
       else if ('set' in instruction) {
         if (code !== OUTSIDE && instruction.set.has(code)) reached.push(instruction.next);
-      } else if (holds(instruction.assertion, state.before, code)) pending.push(instruction.next);
+      } else if (assertionHolds(instruction.assertion, state.before, code)) pending.push(instruction.next);
     }
     meter?.charge(STATE_COST + steps * STEP_COST);
-    return this.remembered(reached, kindOf(code));
+    return this.internState(reached, kindOf(code));
   }
 
-  private remembered(reached: number[], before: number): State {
+  private internState(reached: number[], before: number): State {
     const at = [...new Set(reached)].sort((a, b) => a - b);
     const key = `${before}:${at.join()}`;
     const known = this.states.get(key);
     if (known) return known;
-    if (this.room <= 0) {
-      this.room = ROOM;
+    if (this.cacheSpaceLeft <= 0) {
+      this.cacheSpaceLeft = CACHE_SIZE_MAX;
       this.states = new Map();
       this.initial = this.stateOf([], OUTSIDE); // The old initial state would keep the dropped states alive.
     }
     const state = this.stateOf(at, before);
     this.states.set(key, state);
-    this.room -= state.ascii.length + 2 * at.length;
+    this.cacheSpaceLeft -= state.ascii.length + 2 * at.length;
     return state;
   }
 

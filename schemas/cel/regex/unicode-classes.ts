@@ -26,12 +26,12 @@ const known = new Map<string, CharacterSet | undefined>();
 /** Resolves the script or general category in `\p{Greek}` or `\pL`. Returns undefined for an unknown name. */
 export function unicodeClass(name: string): CharacterSet | undefined {
   if (!/^[A-Za-z_ -]{1,40}$/.test(name)) return undefined;
-  if (known.size >= NAMES_REMEMBERED) known.clear(); // The names come from clients.
+  if (known.size >= CACHED_NAMES_MAX) known.clear(); // The names come from clients.
   if (!known.has(name)) known.set(name, classNamed(name));
   return known.get(name);
 }
 
-const NAMES_REMEMBERED = 1_000;
+const CACHED_NAMES_MAX = 1_000;
 
 function classNamed(name: string): CharacterSet | undefined {
   const key = plain(name);

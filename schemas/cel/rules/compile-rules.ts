@@ -1,7 +1,7 @@
 import type { FieldError } from '../../errors.js';
 import type { JsonSchema } from '../types/json-schema.js';
 import { type RulesNode, rulesNodeOf } from './rules-node.js';
-import { type Place, runRules, type Walk } from './run-rules.js';
+import { type ValueAtPath, runRules, type Walk } from './run-rules.js';
 
 /** Kubernetes' cost budget for all rules of one object: about one second. */
 const OBJECT_COST_MAX = 10_000_000;
@@ -38,24 +38,29 @@ export function compileRules(schema: JsonSchema): RulesValidator | undefined {
 }
 
 /** Recursion is bounded by the depth of the schema, not of the object. */
-function validateNode(node: RulesNode, walk: Walk, place: Place): void {
-  const { value, old, path } = place;
+function validateNode(node: RulesNode, walk: Walk, target: ValueAtPath): void {
+  const { value, old, path } = target;
   if (value === null || value === undefined) return;
-  if (node.rules.length > 0) runRules(node, walk, place);
-  for (const part of node.allOf) if (walk.budget >= 0) validateNode(part, walk, place);
-  const above = old === undefined || old === null ? place.above : place;
+  if (node.rules.length > 0) runRules(node, walk, target);
+  for (const part of node.allOf) if (walk.budget >= 0) validateNode(part, walk, target);
+  const above = old === undefined || old === null ? target.above : target;
   if (Array.isArray(value)) {
     if (!node.items) return;
     const find = node.findItem(old);
     for (let i = 0; i < value.length && walk.budget >= 0; i++) {
       validateNode(node.items, walk, { value: value[i], old: find(value[i]), path: `${path}[${i}]`, above });
     }
-  } else if (typeof value === 'object') validateFields(node, walk, place, above);
+  } else if (typeof value === 'object') validateFields(node, walk, target, above);
 }
 
 type Raw = Readonly<Record<string, unknown>>;
 
-function validateFields(node: RulesNode, walk: Walk, { value, old, path }: Place, above: Place | undefined): void {
+function validateFields(
+  node: RulesNode,
+  walk: Walk,
+  { value, old, path }: ValueAtPath,
+  above: ValueAtPath | undefined,
+): void {
   const before = typeof old === 'object' && old !== null && !Array.isArray(old) ? (old as Raw) : {};
   for (const name of Object.keys(value as Raw)) {
     if (walk.budget < 0) return;

@@ -19,12 +19,12 @@ export interface Walk {
 }
 
 /** A value in the object, with its old value and field path. */
-export interface Place {
+export interface ValueAtPath {
   readonly value: unknown;
   readonly old: unknown;
   readonly path: string;
   /** The nearest ancestor that has an old value, if this value has none. */
-  readonly above?: Place;
+  readonly above?: ValueAtPath;
 }
 
 type Values = readonly (Value | undefined)[];
@@ -35,21 +35,21 @@ const shown = (path: string) => path || '<nil>';
 const OUT_OF_BUDGET = 'validation failed due to running out of cost budget, no further validation rules will be run';
 
 /** Evaluates a node's own rules for one value. Transition rules are skipped if there is no old value. */
-export function runRules(node: RulesNode, walk: Walk, place: Place): void {
-  const self = adapted(node, place.value);
-  const hasOld = place.old !== undefined && place.old !== null;
-  const oldSelf = hasOld && node.rules.some(({ usesOldSelf }) => usesOldSelf) ? adapted(node, place.old) : undefined;
+export function runRules(node: RulesNode, walk: Walk, target: ValueAtPath): void {
+  const self = adapted(node, target.value);
+  const hasOld = target.old !== undefined && target.old !== null;
+  const oldSelf = hasOld && node.rules.some(({ usesOldSelf }) => usesOldSelf) ? adapted(node, target.old) : undefined;
   for (const compiled of node.rules) {
-    if (walk.budget <= 0) return exhaust(node, walk, place);
+    if (walk.budget <= 0) return exhaust(node, walk, target);
     const isOptional = compiled.rule.optionalOldSelf === true;
     if (compiled.usesOldSelf && !hasOld && !isOptional) continue;
     const wrapped = oldSelf === undefined ? NONE : new Optional(oldSelf);
-    runRule(compiled, node, walk, place, [self, isOptional ? wrapped : oldSelf]);
+    runRule(compiled, node, walk, target, [self, isOptional ? wrapped : oldSelf]);
     if (walk.budget < 0) return;
   }
 }
 
-function exhaust(node: RulesNode, walk: Walk, { path }: Place): void {
+function exhaust(node: RulesNode, walk: Walk, { path }: ValueAtPath): void {
   walk.budget = -1;
   walk.errors.push(invalid(shown(path), node.type, OUT_OF_BUDGET));
 }
@@ -67,19 +67,19 @@ function adapted({ adapt }: RulesNode, value: unknown): Value | undefined {
   }
 }
 
-function runRule(compiled: CompiledRule, node: RulesNode, walk: Walk, place: Place, values: Values): void {
-  const fail = (detail: string) => walk.errors.push(invalid(shown(place.path), node.type, detail));
+function runRule(compiled: CompiledRule, node: RulesNode, walk: Walk, target: ValueAtPath, values: Values): void {
+  const fail = (detail: string) => walk.errors.push(invalid(shown(target.path), node.type, detail));
   if (!compiled.expression) {
     fail(`rule compile error: ${compiled.error}`);
     return;
   }
   const result = compiled.expression.evaluate(values, CALL_COST_MAX);
   walk.budget -= result.cost;
-  if (walk.budget < 0) return exhaust(node, walk, place);
+  if (walk.budget < 0) return exhaust(node, walk, target);
   if ('failure' in result) {
     fail(failureText(result.failure, compiled.rule));
     if (result.isOverBudget) walk.budget = -1;
-  } else if (result.value !== true) violate(compiled, node, walk, place, values);
+  } else if (result.value !== true) violate(compiled, node, walk, target, values);
 }
 
 const ruleText = ({ message, rule }: CompiledRule['rule']) => trimSpace(message || rule);
@@ -95,10 +95,10 @@ function failureText(failure: string, rule: CompiledRule['rule']): string {
   return `${failure} evaluating rule: ${text}`;
 }
 
-function violate(compiled: CompiledRule, node: RulesNode, walk: Walk, place: Place, values: Values): void {
+function violate(compiled: CompiledRule, node: RulesNode, walk: Walk, target: ValueAtPath, values: Values): void {
   const { rule, fieldPath } = compiled;
-  const path = fieldPath ? `${place.path && `${place.path}.`}${fieldPath}` : shown(place.path);
-  const into = !compiled.usesOldSelf && isUnchanged(place) ? walk.warnings : walk.errors;
+  const path = fieldPath ? `${target.path && `${target.path}.`}${fieldPath}` : shown(target.path);
+  const into = !compiled.usesOldSelf && isUnchanged(target) ? walk.warnings : walk.errors;
   const message = evaluateMessage(compiled, walk, values);
   if (walk.budget < 0) into.push(invalid(path, node.type, message ?? OUT_OF_BUDGET));
   else
@@ -106,14 +106,14 @@ function violate(compiled: CompiledRule, node: RulesNode, walk: Walk, place: Pla
       errorFor(
         rule.reason,
         path,
-        place.value,
+        target.value,
         message ?? (trimSpace(rule.message ?? '') || `failed rule: ${ruleText(rule)}`),
       ),
     );
 }
 
 /** Ratcheting: an invalid value that did not change must not block an update to other fields. */
-function isUnchanged({ value, old, above }: Place): boolean {
+function isUnchanged({ value, old, above }: ValueAtPath): boolean {
   if (old !== undefined && old !== null) return deepEqual(value, old);
   return above !== undefined && deepEqual(above.value, above.old);
 }

@@ -10,14 +10,14 @@ import type { Run } from './frame.js';
 
 /** These functions check their argument types themselves, as cel-go's operators do, so their errors are shorter. */
 const untyped = /^(?:[-!_].*|@in|type|dyn)$/;
-const briefly: Readonly<Record<string, string>> = {
+const shortErrorSuffixes: Readonly<Record<string, string>> = {
   matches: ': matches',
   contains: '',
   startsWith: '',
   endsWith: '',
 };
 
-const holdsDyn = (type: CelType): boolean => type.kind === 'dyn' || type.of.some(holdsDyn);
+const containsDyn = (type: CelType): boolean => type.kind === 'dyn' || type.of.some(containsDyn);
 
 /** Whether the value matches a parameter type. As in cel-go, only the first item of a list is checked. */
 function accepts(type: CelType, value: Value): boolean {
@@ -31,7 +31,9 @@ function choose(name: string, overloads: readonly Overload[], args: readonly Val
   const fitting = overloads.find(({ parameters }) => parameters.every((type, i) => accepts(type, args[i]!)));
   if (fitting) return fitting;
   if (name === 'size') return noOperator(name, args[0]!);
-  const shown = Object.hasOwn(briefly, name) ? briefly[name] : `: ${name}(${args.map(typeNameOf).join(', ')})`;
+  const shown = Object.hasOwn(shortErrorSuffixes, name)
+    ? shortErrorSuffixes[name]
+    : `: ${name}(${args.map(typeNameOf).join(', ')})`;
   throw new Failure(`no such overload${shown}`);
 }
 
@@ -39,8 +41,8 @@ function choose(name: string, overloads: readonly Overload[], args: readonly Val
 export function compileCall(node: Call, compile: (node: Expression) => Run): Run {
   const args = [...(node.target ? [node.target] : []), ...node.args];
   const overloads = node.overloads!;
-  const isSettled = untyped.test(node.name) || (overloads.length === 1 && !args.some(({ type }) => holdsDyn(type!)));
-  if (isSettled) return settled(overloads[0]!, args.map(compile));
+  const isStatic = untyped.test(node.name) || (overloads.length === 1 && !args.some(({ type }) => containsDyn(type!)));
+  if (isStatic) return compileStaticCall(overloads[0]!, args.map(compile));
   const runs = args.map(compile);
   return (frame) => {
     const values = runs.map((run) => run(frame));
@@ -50,7 +52,7 @@ export function compileCall(node: Call, compile: (node: Expression) => Run): Run
   };
 }
 
-function settled({ run, cost }: Overload, args: readonly Run[]): Run {
+function compileStaticCall({ run, cost }: Overload, args: readonly Run[]): Run {
   const { actual } = cost;
   const [first, second] = args;
   if (args.length === 1) {

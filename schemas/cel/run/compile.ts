@@ -1,4 +1,4 @@
-import { whyNoPattern } from '../regex/pattern.js';
+import { findPatternError } from '../regex/pattern.js';
 import type {
   Call,
   Expression,
@@ -10,7 +10,7 @@ import type {
 } from '../syntax/expression.js';
 import { Failure } from '../values/failure.js';
 import { ItemList } from '../values/list-value.js';
-import { EntryMap, type Key, keyOf, MadeObject } from '../values/map-value.js';
+import { EntryMap, type Key, keyOf, LiteralObject } from '../values/map-value.js';
 import { typeNameOf } from '../values/type-name.js';
 import { NONE, Optional, TypeValue, type Value } from '../values/value.js';
 import { access, accessOptional, fieldReader, isPresent } from './access.js';
@@ -131,15 +131,15 @@ function compileAnyCall(node: Call, scope: Scope): Run {
   });
   if (node.target && args[0]?.kind === 'literal' && (name === 'find' || name === 'findAll'))
     checkPattern(args[0].value);
-  return isConstant && (conversions.has(name) || constructors.has(name)) ? folded(run, name) : run;
+  return isConstant && (conversions.has(name) || constructors.has(name)) ? foldConstant(run, name) : run;
 }
 
 function checkPattern(pattern: Value): void {
-  const why = typeof pattern === 'string' ? whyNoPattern(pattern) : undefined;
+  const why = typeof pattern === 'string' ? findPatternError(pattern) : undefined;
   if (why) throw new Failure(why);
 }
 
-function folded(run: Run, name: string): Run {
+function foldConstant(run: Run, name: string): Run {
   try {
     return constant(run(new Frame(Number.POSITIVE_INFINITY, [])));
   } catch (failure) {
@@ -198,7 +198,7 @@ function compileMembership(node: Call, scope: Scope): Run {
 }
 
 /** Unwraps the value of an optional entry (`[?a]`, `{?k: a}`). Returns undefined if it is empty. */
-function given(value: Value, what: string): Value | undefined {
+function unwrapEntry(value: Value, what: string): Value | undefined {
   if (value instanceof Optional) return value.value;
   throw new Failure(`cannot initialize optional ${what} from non-optional value`);
 }
@@ -211,7 +211,7 @@ function compileList({ items, optional }: ListLiteral, scope: Scope): Run {
     frame.charge(NEW_LIST);
     const values: Value[] = [];
     for (const [i, run] of runs.entries()) {
-      const value = optional.has(i) ? given(run(frame), 'list element') : run(frame);
+      const value = optional.has(i) ? unwrapEntry(run(frame), 'list element') : run(frame);
       if (value !== undefined) values.push(value);
     }
     return new ItemList(values);
@@ -228,7 +228,7 @@ function compileMap({ entries }: MapLiteral, scope: Scope): Run {
     for (const { key: keyRun, value: valueRun, optional } of runs) {
       const key = keyRun(frame);
       const known = keyOf(key);
-      const value = optional ? given(valueRun(frame), 'entry') : valueRun(frame);
+      const value = optional ? unwrapEntry(valueRun(frame), 'entry') : valueRun(frame);
       if (known === undefined) throw new Failure(`unsupported map key type: ${typeNameOf(key)}`);
       if (value === undefined) made.delete(known);
       else made.set(known, [key, value]);
@@ -246,9 +246,9 @@ function compileObject({ name, fields }: ObjectLiteral, scope: Scope): Run {
     frame.charge(NEW_OBJECT);
     const made = new Map<Key | undefined, readonly [Value, Value]>();
     for (const { name: field, optional, run } of runs) {
-      const value = optional ? given(run(frame), 'field') : run(frame);
+      const value = optional ? unwrapEntry(run(frame), 'field') : run(frame);
       if (value !== undefined) made.set(field, [field, value]);
     }
-    return new MadeObject(name.replace(/^\./, ''), made);
+    return new LiteralObject(name.replace(/^\./, ''), made);
   };
 }

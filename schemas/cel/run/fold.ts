@@ -13,17 +13,17 @@ export interface Scope {
 }
 
 /** Iterates over a range, setting the loop variables for each iteration. Stops when `iterate` returns true. */
-type Turns = (range: Value, frame: Frame, turn: () => boolean) => void;
+type Iteration = (range: Value, frame: Frame, iterate: () => boolean) => void;
 
-function turnsOf([first, second]: readonly number[]): Turns {
-  return (range, frame, turn) => {
+function iterationOf([first, second]: readonly number[]): Iteration {
+  return (range, frame, iterate) => {
     const { slots } = frame;
     if (range instanceof ListValue) {
       for (let i = 0; i < range.size; i++) {
         const item = range.at(i);
         slots[first!] = second === undefined ? item : BigInt(i);
         if (second !== undefined) slots[second] = item;
-        if (turn()) return;
+        if (iterate()) return;
       }
     } else if (range instanceof MapValue) {
       const keys = range.keys();
@@ -31,7 +31,7 @@ function turnsOf([first, second]: readonly number[]): Turns {
       for (const key of keys) {
         slots[first!] = key;
         if (second !== undefined) slots[second] = range.find(key);
-        if (turn()) return;
+        if (iterate()) return;
       }
     } else throw new Failure('no such overload');
   };
@@ -47,17 +47,17 @@ const callNamed = (node: Expression, name: string): Call | undefined =>
 export function compileFold(node: Fold, outer: Scope): Run {
   const range = outer.compile(node.range);
   const start = outer.compile(node.start);
-  const { slots: carried, scope: inner } = outer.with([node.carried]);
+  const { slots: accumulator, scope: inner } = outer.with([node.accumulator]);
   const { slots, scope } = inner.with(node.variables);
   const result = inner.compile(node.result);
-  const turns = turnsOf(slots);
-  if (callNamed(node.condition, '@not_strictly_false')) return compileQuantifier(node, scope, range, turns);
-  const step = compileStep(node.step, carried[0]!, scope);
+  const forEach = iterationOf(slots);
+  if (callNamed(node.condition, '@not_strictly_false')) return compileQuantifier(node, scope, range, forEach);
+  const step = compileStep(node.step, accumulator[0]!, scope);
   return (frame) => {
     const over = range(frame);
-    frame.slots[carried[0]!] = unshared(start(frame));
-    turns(over, frame, () => {
-      frame.slots[carried[0]!] = step(frame);
+    frame.slots[accumulator[0]!] = unshared(start(frame));
+    forEach(over, frame, () => {
+      frame.slots[accumulator[0]!] = step(frame);
       frame.charge(0.1); // Even an empty iteration takes time.
       return false;
     });
@@ -72,15 +72,15 @@ function unshared(value: Value): Value {
 }
 
 /** Compiles `all` and `exists`. The first decisive iteration determines the result, even if earlier ones failed. */
-function compileQuantifier(node: Fold, scope: Scope, range: Run, turns: Turns): Run {
+function compileQuantifier(node: Fold, scope: Scope, range: Run, forEach: Iteration): Run {
   const decisive = callNamed(node.step, '_||_') !== undefined;
   const test = scope.compile((node.step as Call).args[1]!);
-  const turnCost = decisive ? 4 : 3;
+  const iterationCost = decisive ? 4 : 3;
   return (frame) => {
     let failure: Failure | undefined;
     let decided = false;
-    turns(range(frame), frame, () => {
-      frame.charge(turnCost);
+    forEach(range(frame), frame, () => {
+      frame.charge(iterationCost);
       const value = attempt(test, frame);
       if (value instanceof Failure) failure ??= value;
       decided = value === decisive;
@@ -95,22 +95,22 @@ function compileQuantifier(node: Fold, scope: Scope, range: Run, turns: Turns): 
 const APPEND_COST = 12;
 
 /** `accumulator + [item]` appends in place, which is safe because nothing else can see the list yet. */
-function compileStep(step: Expression, carried: number, scope: Scope): Run {
+function compileStep(step: Expression, accumulator: number, scope: Scope): Run {
   const choice = callNamed(step, '_?_:_');
   if (choice) {
     const [condition, yes] = choice.args;
-    const [test, then] = [scope.compile(condition!), compileStep(yes!, carried, scope)];
+    const [test, then] = [scope.compile(condition!), compileStep(yes!, accumulator, scope)];
     return (frame) => {
       const value = test(frame);
       if (typeof value !== 'boolean') throw new Failure('no such overload');
-      return value ? then(frame) : frame.slots[carried]!;
+      return value ? then(frame) : frame.slots[accumulator]!;
     };
   }
   const added = callNamed(step, '_+_')?.args[1];
   if (added?.kind !== 'list') return scope.compile(step);
   const item = scope.compile(added.items[0]!);
   return (frame) => {
-    const list = frame.slots[carried] as ItemList;
+    const list = frame.slots[accumulator] as ItemList;
     const value = item(frame);
     frame.charge(APPEND_COST);
     list.items.push(value);

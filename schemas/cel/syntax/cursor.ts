@@ -20,7 +20,7 @@ export class Cursor {
     return this.tokens[this.next]!;
   }
 
-  protected sees(text: string): boolean {
+  protected peek(text: string): boolean {
     return this.isAt(this.next, text);
   }
 
@@ -30,7 +30,7 @@ export class Cursor {
   }
 
   protected take(text: string): Token | undefined {
-    return this.sees(text) ? this.tokens[this.next++] : undefined;
+    return this.peek(text) ? this.tokens[this.next++] : undefined;
   }
 
   /** `wanted` lists the expected tokens for the error message, if there are others besides `text`. */
@@ -38,7 +38,7 @@ export class Cursor {
     const found = this.take(text);
     if (found) return found;
     if (this.isAt(this.next + 1, text)) {
-      this.pass(wanted);
+      this.skipExtraToken(wanted);
       return this.take(text)!;
     }
     const isClosing = (text === ')' || text === ']') && wanted === `'${text}'`;
@@ -53,7 +53,7 @@ export class Cursor {
   }
 
   /** Reports and skips one extra token, as ANTLR does when the next token is valid. */
-  protected pass(wanted: string): void {
+  protected skipExtraToken(wanted: string): void {
     const { text, at } = this.tokens[this.next++]!;
     this.errors.push({ at, message: `Syntax error: extraneous input '${text}' expecting ${wanted}` });
   }

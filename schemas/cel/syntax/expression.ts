@@ -87,7 +87,7 @@ export interface Fold extends Node {
   readonly range: Expression;
   /** One variable is the item or key. Two variables are the index and item, or the key and value. */
   readonly variables: readonly [string] | readonly [string, string];
-  readonly carried: string;
+  readonly accumulator: string;
   readonly start: Expression;
   /** The loop continues while this is true. */
   readonly condition: Expression;

@@ -3,7 +3,7 @@ import type { Call, Expression, Fold } from './expression.js';
 import type { SourceError } from './source-errors.js';
 
 /** Names that cannot occur in source text: a loop's accumulator, and the list that sortBy sorts. */
-const CARRIED = '@result';
+const ACCUMULATOR = '@result';
 const SORTED = '@sorted';
 const UNUSED = '#unused';
 
@@ -15,25 +15,33 @@ class Builder {
 
   literal = (value: Value): Expression => ({ kind: 'literal', at: this.at, value });
   name = (name: string): Expression => ({ kind: 'identifier', at: this.at, name });
-  carried = (): Expression => this.name(CARRIED);
+  accumulator = (): Expression => this.name(ACCUMULATOR);
   list = (...items: Expression[]): Expression => ({ kind: 'list', at: this.at, items, optional: new Set() });
   call = (name: string, ...args: Expression[]): Call => ({ kind: 'call', at: this.at, name, args });
   member = (target: Expression, name: string, ...args: Expression[]): Call => ({ ...this.call(name, ...args), target });
 
   /** `filter ? step : unchanged`. */
   onlyIf(filter: Expression | undefined, step: Expression): Expression {
-    return filter ? this.call('_?_:_', filter, step, this.carried()) : step;
+    return filter ? this.call('_?_:_', filter, step, this.accumulator()) : step;
   }
 
   fold(range: Expression, variables: Fold['variables'], parts: Pick<Fold, 'start' | 'condition' | 'step'>): Fold {
-    return { kind: 'fold', at: this.at, range, variables, carried: CARRIED, ...parts, result: this.carried() };
+    return {
+      kind: 'fold',
+      at: this.at,
+      range,
+      variables,
+      accumulator: ACCUMULATOR,
+      ...parts,
+      result: this.accumulator(),
+    };
   }
 
   /** Binds `name` to `value` within `result`, using a loop with no iterations. */
   bind(name: string, value: Expression, result: Expression): Fold {
     const never = this.literal(false);
     const parts = { range: this.list(), variables: [UNUSED] as const, condition: never, step: this.name(name) };
-    return { kind: 'fold', at: this.at, carried: name, start: value, result, ...parts };
+    return { kind: 'fold', at: this.at, accumulator: name, start: value, result, ...parts };
   }
 }
 
@@ -43,24 +51,24 @@ type Expand = (build: Builder, target: Expression, variables: Variables, rest: A
 const all: Expand = (build, target, variables, [test]) =>
   build.fold(target, variables, {
     start: build.literal(true),
-    condition: build.call('@not_strictly_false', build.carried()),
-    step: build.call('_&&_', build.carried(), test!),
+    condition: build.call('@not_strictly_false', build.accumulator()),
+    step: build.call('_&&_', build.accumulator(), test!),
   });
 
 const exists: Expand = (build, target, variables, [test]) =>
   build.fold(target, variables, {
     start: build.literal(false),
-    condition: build.call('@not_strictly_false', build.call('!_', build.carried())),
-    step: build.call('_||_', build.carried(), test!),
+    condition: build.call('@not_strictly_false', build.call('!_', build.accumulator())),
+    step: build.call('_||_', build.accumulator(), test!),
   });
 
 const existsOne: Expand = (build, target, variables, [test]) => ({
   ...build.fold(target, variables, {
     start: build.literal(0n),
     condition: build.literal(true),
-    step: build.onlyIf(test, build.call('_+_', build.carried(), build.literal(1n))),
+    step: build.onlyIf(test, build.call('_+_', build.accumulator(), build.literal(1n))),
   }),
-  result: build.call('_==_', build.carried(), build.literal(1n)),
+  result: build.call('_==_', build.accumulator(), build.literal(1n)),
 });
 
 const map: Expand = (build, target, variables, rest) =>
@@ -69,7 +77,7 @@ const map: Expand = (build, target, variables, rest) =>
     condition: build.literal(true),
     step: build.onlyIf(
       rest.length > 1 ? rest[0] : undefined,
-      build.call('_+_', build.carried(), build.list(rest.at(-1)!)),
+      build.call('_+_', build.accumulator(), build.list(rest.at(-1)!)),
     ),
   });
 
@@ -85,7 +93,7 @@ const toMap =
       condition: build.literal(true),
       step: build.onlyIf(
         rest.length > 1 ? rest[0] : undefined,
-        build.call('cel.@mapInsert', build.carried(), ...added),
+        build.call('cel.@mapInsert', build.accumulator(), ...added),
       ),
     });
   };
@@ -108,13 +116,13 @@ interface Macro {
   readonly variables: 1 | 2;
   readonly expand: Expand;
   /** The error message for a variable argument that is not an identifier. */
-  readonly complaint: string;
+  readonly errorMessage: string;
 }
 
 const NAME = 'argument must be a simple name';
 const IDENTIFIER = 'argument is not an identifier';
-const one = (expand: Expand, complaint: string): Macro => ({ variables: 1, expand, complaint });
-const two = (expand: Expand): Macro => ({ variables: 2, expand, complaint: NAME });
+const one = (expand: Expand, complaint: string): Macro => ({ variables: 1, expand, errorMessage: complaint });
+const two = (expand: Expand): Macro => ({ variables: 2, expand, errorMessage: NAME });
 
 /** Keyed by name and argument count. */
 const macros = new Map<string, Macro>([
@@ -140,10 +148,10 @@ const macros = new Map<string, Macro>([
   ['transformMapEntry/4', two(toMap(false))],
 ]);
 
-function complaintAbout({ variables, complaint }: Macro, args: Args): SourceError | undefined {
+function checkMacroVariables({ variables, errorMessage }: Macro, args: Args): SourceError | undefined {
   const names = args.slice(0, variables);
   const bad = names.find((arg) => arg.kind !== 'identifier');
-  if (bad) return { at: bad.at, message: complaint };
+  if (bad) return { at: bad.at, message: errorMessage };
   const [first, second] = names as (Expression & { kind: 'identifier' })[];
   if (second && first!.name === second.name)
     return { at: second.at, message: `duplicate variable name: ${first!.name}` };
@@ -162,7 +170,7 @@ export function expandMember(
 ): Expression | SourceError | undefined {
   const macro = macros.get(`${name}/${args.length}`);
   if (!macro) return undefined;
-  const complaint = complaintAbout(macro, args);
+  const complaint = checkMacroVariables(macro, args);
   if (complaint) return complaint;
   const variables = args.slice(0, macro.variables).map((arg) => (arg as { name: string }).name);
   return macro.expand(new Builder(at), target, variables as unknown as Variables, args.slice(macro.variables));

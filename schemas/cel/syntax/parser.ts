@@ -49,7 +49,7 @@ class Parser extends Cursor {
 
   whole(): Expression {
     const expression = this.expression();
-    if (this.tokens[this.next + 1]?.kind === 'end') this.pass('<EOF>');
+    if (this.tokens[this.next + 1]?.kind === 'end') this.skipExtraToken('<EOF>');
     return this.token.kind === 'end' ? expression : this.unexpected('<EOF>');
   }
 
@@ -98,7 +98,7 @@ class Parser extends Cursor {
   private chain(rule: Rule, operators: ReadonlySet<string>, term: () => Expression): Expression {
     let left = term();
     const before = this.depths[rule];
-    while (operators.has(this.token.text) && this.sees(this.token.text)) {
+    while (operators.has(this.token.text) && this.peek(this.token.text)) {
       this.deeper(rule);
       const { text, at } = this.tokens[this.next++]!;
       left = { kind: 'call', at, name: text === 'in' ? '@in' : `_${text}_`, args: [left, term()] };
@@ -118,7 +118,7 @@ class Parser extends Cursor {
 
   private startsNegativeNumber(): boolean {
     const after = this.tokens[this.next + 1]?.kind;
-    return this.sees('-') && (after === 'int' || after === 'float');
+    return this.peek('-') && (after === 'int' || after === 'float');
   }
 
   private member(): Expression {
@@ -129,7 +129,7 @@ class Parser extends Cursor {
       const { at } = this.token;
       if (this.take('.')) left = this.afterDot(left, at);
       else if (this.take('[')) left = this.index(left, at);
-      else if (this.sees('{') && qualifiedName(left)) left = this.objectLiteral(qualifiedName(left)!);
+      else if (this.peek('{') && qualifiedName(left)) left = this.objectLiteral(qualifiedName(left)!);
       else break;
     }
     this.depths.member = before;
@@ -181,7 +181,7 @@ class Parser extends Cursor {
   private primary(): Expression {
     const { starts } = this;
     this.starts = STARTS;
-    if (!this.canStart(this.next) && this.canStart(this.next + 1)) this.pass(starts);
+    if (!this.canStart(this.next) && this.canStart(this.next + 1)) this.skipExtraToken(starts);
     if (!this.canStart(this.next)) return this.unexpected(starts);
     const { kind, at, text } = this.token;
     if (kind === 'symbol') return this.symbol(at);
@@ -218,14 +218,14 @@ class Parser extends Cursor {
   /** `[,]` is an empty list. */
   private skipLoneComma(close: string): void {
     const after = this.tokens[this.next + 1];
-    if (this.sees(',') && after?.kind === 'symbol' && after.text === close) this.next++;
+    if (this.peek(',') && after?.kind === 'symbol' && after.text === close) this.next++;
   }
 
   private listLiteral(at: number): ListLiteral {
     const items: Expression[] = [];
     const optional = new Set<number>();
     this.skipLoneComma(']');
-    while (!this.sees(']')) {
+    while (!this.peek(']')) {
       if (this.take('?')) optional.add(items.length);
       items.push(this.expression());
       if (!this.take(',')) break;
@@ -237,7 +237,7 @@ class Parser extends Cursor {
   private mapLiteral(at: number): Expression {
     const entries: MapEntry[] = [];
     this.skipLoneComma('}');
-    while (!this.sees('}')) {
+    while (!this.peek('}')) {
       const optional = this.take('?') !== undefined;
       const key = this.expression();
       this.expect(':');
@@ -252,7 +252,7 @@ class Parser extends Cursor {
     const { at } = this.expect('{');
     const fields: ObjectField[] = [];
     this.skipLoneComma('}');
-    while (!this.sees('}')) {
+    while (!this.peek('}')) {
       const optional = this.take('?') !== undefined;
       const field = this.name() ?? this.unexpected("{'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}");
       this.expect(':');

@@ -12,24 +12,24 @@ export class SyntaxFailure {
   constructor(readonly error: SourceError) {}
 }
 
-interface Place {
+interface Position {
   readonly line: number;
   readonly column: number;
 }
 
-const NOWHERE: Place = { line: -1, column: 0 };
+const NOWHERE: Position = { line: -1, column: 0 };
 
 /** Formats errors in source order, each as `ERROR: <input>:1:5: message` followed by the source line and a caret. */
 export function describeErrors(text: string, errors: readonly SourceError[]): string {
   const lines = text.split('\n');
-  const placed = errors.slice(0, ERRORS_MAX).map((error) => ({ ...error, ...placeOf(text, error.at) }));
+  const placed = errors.slice(0, ERRORS_MAX).map((error) => ({ ...error, ...positionOf(text, error.at) }));
   placed.sort((a, b) => a.line - b.line || a.column - b.column);
   const shown = placed.map((error) => describe(lines[error.line - 1], error));
   if (errors.length > ERRORS_MAX) shown.push(`${errors.length - ERRORS_MAX} more errors were truncated`);
   return shown.join('\n');
 }
 
-function placeOf(text: string, at: number): Place {
+function positionOf(text: string, at: number): Position {
   if (at < 0) return NOWHERE;
   const lineStart = text.lastIndexOf('\n', at - 1) + 1;
   let line = 1;
@@ -37,7 +37,7 @@ function placeOf(text: string, at: number): Place {
   return { line, column: Array.from(text.slice(at === 0 ? 0 : lineStart, at)).length };
 }
 
-function describe(line: string | undefined, { message, ...place }: Place & { message: string }): string {
+function describe(line: string | undefined, { message, ...place }: Position & { message: string }): string {
   const head = `ERROR: <input>:${place.line}:${place.column + 1}: ${message}`;
   if (line === undefined || line.length > LINE_MAX) return head;
   const characters = Array.from(line.replaceAll('\t', ' '));

@@ -18,7 +18,7 @@ export class Bindings {
 
   assignAll(from: readonly CelType[], to: readonly CelType[]): boolean {
     this.trail = [];
-    if (from.length === to.length && from.every((type, i) => this.fits(type, to[i]!))) return true;
+    if (from.length === to.length && from.every((type, i) => this.isAssignable(type, to[i]!))) return true;
     for (const [name, before] of this.trail.toReversed()) {
       if (before) this.bound.set(name, before);
       else this.bound.delete(name);
@@ -43,22 +43,22 @@ export class Bindings {
     this.bound.set(name, type);
   }
 
-  private fits(from: CelType, to: CelType): boolean {
+  private isAssignable(from: CelType, to: CelType): boolean {
     if (to.kind === 'parameter') {
-      const known = this.stands(to, from);
+      const known = this.unify(to, from);
       if (known !== undefined) return known;
     }
-    if (from.kind === 'parameter') return this.stands(from, to) ?? false;
+    if (from.kind === 'parameter') return this.unify(from, to) ?? false;
     if (wild(from) || wild(to)) return true;
     if (from.kind === 'null') return nullable.has(to.kind);
     if (to.kind === 'null') return nullable.has(from.kind);
     if (from.kind === 'type') return to.kind === 'type';
     if (from.kind !== to.kind || from.name !== to.name || from.of.length !== to.of.length) return false;
-    return from.of.every((part, i) => this.fits(part, to.of[i]!));
+    return from.of.every((part, i) => this.isAssignable(part, to.of[i]!));
   }
 
   /** Unifies a parameter with `type`. Returns undefined if the parameter is unbound and occurs inside `type`. */
-  private stands(parameter: CelType, type: CelType): boolean | undefined {
+  private unify(parameter: CelType, type: CelType): boolean | undefined {
     if (sameType(parameter, type)) return true;
     const bound = this.bound.get(parameter.name);
     if (!bound) {
@@ -67,7 +67,7 @@ export class Bindings {
       return true;
     }
     if (sameType(bound, type)) return true;
-    if (!this.fits(type, bound)) return false;
+    if (!this.isAssignable(type, bound)) return false;
     const general = moreGeneral(type, bound);
     if (!this.contains(general, parameter)) this.bind(parameter.name, general);
     return true;
@@ -83,12 +83,12 @@ export class Bindings {
 
 /** Returns the more general of two compatible types. */
 export function moreGeneral(a: CelType, b: CelType): CelType {
-  return saysLess(a, b) ? a : b;
+  return isMoreGeneral(a, b) ? a : b;
 }
 
-function saysLess(a: CelType, b: CelType): boolean {
+function isMoreGeneral(a: CelType, b: CelType): boolean {
   if (a.kind === 'dyn' || a.kind === 'parameter') return true;
   if (b.kind === 'dyn' || b.kind === 'parameter' || a.kind !== b.kind) return false;
   if (a.kind === 'type') return true;
-  return a.name === b.name && a.of.length === b.of.length && a.of.every((part, i) => saysLess(part, b.of[i]!));
+  return a.name === b.name && a.of.length === b.of.length && a.of.every((part, i) => isMoreGeneral(part, b.of[i]!));
 }

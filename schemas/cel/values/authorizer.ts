@@ -5,7 +5,7 @@
 import { noSuchOverload } from './failure.js';
 import { Extension, type Value } from './value.js';
 
-export interface AskedUser {
+export interface AccessUser {
   readonly name: string;
   readonly uid?: string | undefined;
   readonly groups: readonly string[];
@@ -14,7 +14,7 @@ export interface AskedUser {
 
 /** An access check, in the form that the request authorizer takes. */
 export interface AccessQuestion {
-  readonly user: AskedUser;
+  readonly user: AccessUser;
   readonly verb: string;
   readonly group: string;
   readonly version: string;
@@ -37,7 +37,7 @@ export interface AccessAnswer {
 }
 
 /** Anything that this throws aborts the evaluation and propagates to its caller. */
-export type AskAccess = (question: AccessQuestion) => AccessAnswer;
+export type CheckAccess = (question: AccessQuestion) => AccessAnswer;
 
 const NOTHING = {
   group: '',
@@ -48,23 +48,23 @@ const NOTHING = {
   name: undefined,
 } as const;
 
-type Asked = Omit<AccessQuestion, 'user' | 'verb' | 'isQuestion'>;
+type AccessTarget = Omit<AccessQuestion, 'user' | 'verb' | 'isQuestion'>;
 
 /** Authorization values cannot be compared. */
-abstract class Part extends Extension {
+abstract class AuthorizationValue extends Extension {
   equals(): boolean {
     return noSuchOverload();
   }
 }
 
-export class Authorizer extends Part {
+export class Authorizer extends AuthorizationValue {
   readonly typeName = 'kubernetes.authorization.Authorizer';
 
   /** `requestResource` is the resource of the request being admitted. */
   constructor(
-    readonly user: AskedUser,
-    private readonly ask: AskAccess,
-    private readonly requestResource?: Partial<Asked>,
+    readonly user: AccessUser,
+    private readonly ask: CheckAccess,
+    private readonly requestResource?: Partial<AccessTarget>,
   ) {
     super();
   }
@@ -74,16 +74,16 @@ export class Authorizer extends Part {
     return new ResourceCheck(this, { ...NOTHING, version: '*', ...this.requestResource });
   }
 
-  of(user: AskedUser): Authorizer {
+  of(user: AccessUser): Authorizer {
     return new Authorizer(user, this.ask);
   }
 
-  decide(verb: string, asked: Asked): Decision {
+  decide(verb: string, asked: AccessTarget): Decision {
     return new Decision(this.ask({ user: this.user, verb, ...asked, isQuestion: true }));
   }
 }
 
-export class PathCheck extends Part {
+export class PathCheck extends AuthorizationValue {
   readonly typeName = 'kubernetes.authorization.PathCheck';
 
   constructor(
@@ -98,7 +98,7 @@ export class PathCheck extends Part {
   }
 }
 
-export class GroupCheck extends Part {
+export class GroupCheck extends AuthorizationValue {
   readonly typeName = 'kubernetes.authorization.GroupCheck';
 
   constructor(
@@ -113,17 +113,17 @@ export class GroupCheck extends Part {
   }
 }
 
-export class ResourceCheck extends Part {
+export class ResourceCheck extends AuthorizationValue {
   readonly typeName = 'kubernetes.authorization.ResourceCheck';
 
   constructor(
     private readonly authorizer: Authorizer,
-    private readonly asked: Asked,
+    private readonly asked: AccessTarget,
   ) {
     super();
   }
 
-  with(some: Partial<Asked>): ResourceCheck {
+  with(some: Partial<AccessTarget>): ResourceCheck {
     return new ResourceCheck(this.authorizer, { ...this.asked, ...some });
   }
 
@@ -132,7 +132,7 @@ export class ResourceCheck extends Part {
   }
 }
 
-export class Decision extends Part {
+export class Decision extends AuthorizationValue {
   readonly typeName = 'kubernetes.authorization.Decision';
 
   constructor(readonly answer: AccessAnswer) {

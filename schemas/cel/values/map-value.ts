@@ -38,7 +38,7 @@ export class EntryMap extends MapValue {
 }
 
 /** An object built by an expression (`Type{field: value}`). */
-export class MadeObject extends EntryMap {
+export class LiteralObject extends EntryMap {
   constructor(
     readonly typeName: string,
     entries: EntryMap['entries'],

@@ -31,11 +31,13 @@ export function formatDuration({ nanos }: Duration): string {
  */
 export function parseTimestamp(text: string): Timestamp | undefined {
   const instant = text.length > TEXT_MAX ? undefined : parseInstant(text);
-  return typeof instant === 'object' ? inRange(instant.seconds, instant.nanos, instant.offsetSeconds) : undefined;
+  return typeof instant === 'object'
+    ? checkedTimestamp(instant.seconds, instant.nanos, instant.offsetSeconds)
+    : undefined;
 }
 
 /** Throws a Failure outside of the years 1 to 9999. */
-export function inRange(seconds: number, nanos: number, offset = 0): Timestamp {
+export function checkedTimestamp(seconds: number, nanos: number, offset = 0): Timestamp {
   if (seconds < EARLIEST || seconds > LATEST) throw new Failure('timestamp overflow');
   return new Timestamp(seconds, nanos, offset);
 }
@@ -56,13 +58,13 @@ function zoneText(offsetSeconds: number): string {
 }
 
 /** Throws a Failure outside of the years 1 to 9999. */
-export function later(time: Timestamp, by: Duration): Timestamp {
+export function addDuration(time: Timestamp, by: Duration): Timestamp {
   const nanos = BigInt(time.nanos) + by.nanos;
   const rest = ((nanos % SECOND) + SECOND) % SECOND;
-  return inRange(time.seconds + Number((nanos - rest) / SECOND), Number(rest), time.offsetSeconds);
+  return checkedTimestamp(time.seconds + Number((nanos - rest) / SECOND), Number(rest), time.offsetSeconds);
 }
 
 /** Throws a Failure if the result overflows int64 nanoseconds. */
-export function between(from: Timestamp, to: Timestamp): Duration {
+export function durationBetween(from: Timestamp, to: Timestamp): Duration {
   return new Duration(toInt(BigInt(to.seconds - from.seconds) * SECOND + BigInt(to.nanos - from.nanos)));
 }

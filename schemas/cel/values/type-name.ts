@@ -1,5 +1,5 @@
 import { ListValue } from './list-value.js';
-import { MadeObject, MapValue } from './map-value.js';
+import { LiteralObject, MapValue } from './map-value.js';
 import { Duration, Extension, Optional, Timestamp, TypeValue, Uint, type Value } from './value.js';
 
 const primitives: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ export function typeNameOf(value: Value): string {
   if (value === null) return 'null_type';
   if (typeof value !== 'object') return primitives[typeof value]!;
   if (value instanceof ListValue) return 'list';
-  if (value instanceof MapValue) return value instanceof MadeObject ? value.typeName : 'map';
+  if (value instanceof MapValue) return value instanceof LiteralObject ? value.typeName : 'map';
   if (value instanceof Extension) return value.typeName;
   if (value instanceof Uint) return 'uint';
   if (value instanceof Uint8Array) return 'bytes';

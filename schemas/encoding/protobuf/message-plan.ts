@@ -1,5 +1,5 @@
 /** Messages of the wire as JSON objects of their types. Each type is compiled to a plan at its first use: what the type table and field-numbers.json say of it. */
-import { loadArtefact } from '../../openapi/load.js';
+import { loadArtifact } from '../../openapi/load.js';
 import { zeroValues } from '../../openapi/scalars.js';
 import { type FieldShape, typeNamed } from '../../openapi/table.js';
 import { setOwn } from '../../patch/json-value.js';
@@ -25,7 +25,7 @@ let numbers: Readonly<Record<string, string>> | undefined;
 const plans = new Map<string, Plan>();
 
 function numbersOf(schema: string): string | undefined {
-  numbers ??= JSON.parse(loadArtefact('field-numbers.json').toString()) as Record<string, string>;
+  numbers ??= JSON.parse(loadArtifact('field-numbers.json').toString()) as Record<string, string>;
   return Object.hasOwn(numbers, schema) ? numbers[schema] : undefined;
 }
 

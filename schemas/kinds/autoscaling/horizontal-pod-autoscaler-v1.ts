@@ -5,7 +5,7 @@
 import type { IHorizontalPodAutoscaler as IHorizontalPodAutoscalerV1 } from 'kubernetes-models/autoscaling/v1';
 import type { IHorizontalPodAutoscaler, IMetricSpec } from 'kubernetes-models/autoscaling/v2';
 import type { KubeObject } from '../../meta/object.js';
-import { structureOf } from '../../openapi/structural.js';
+import { normalizeObject } from '../../openapi/structural.js';
 import type { Input, InputObject } from '../input.js';
 import { cpuMetric, horizontalPodAutoscaler } from './horizontal-pod-autoscaler.js';
 import { type Metric, specFromV1, specToV1, statusFromV1, statusToV1 } from './hpa-v1-metrics.js';
@@ -65,7 +65,7 @@ function parsed(text = ''): unknown {
 }
 
 function conformTo(value: unknown, type: string): unknown {
-  const { object, error } = structureOf(value, V2 + type, 'Ignore');
+  const { object, error } = normalizeObject(value, V2 + type, 'Ignore');
   return error === undefined ? object : undefined;
 }
 

@@ -3,8 +3,8 @@ import { apiServiceObjects } from './api-service-objects.js';
 import { ENFORCED } from './enforcement.js';
 import { SYSTEM_PRIORITIES } from './priority-class.js';
 import type { KubeObject } from '../../meta/object.js';
-import { advertisedHostOf, hostOfAuthority, isWildcardHost, joinHostPort } from '../../addresses/listen-address.js';
-import { DEFAULT_SERVICE_CIDR, USUAL_SERVICE_RANGE } from '../../addresses/service-ranges.js';
+import { advertisedHostOf, parseHost, isWildcardHost, joinHostPort } from '../../addresses/listen-address.js';
+import { DEFAULT_SERVICE_CIDR, DEFAULT_SERVICE_RANGE } from '../../addresses/service-ranges.js';
 
 export interface BootstrapConfig {
   /** The cluster's CA certificate in PEM. */
@@ -92,7 +92,7 @@ function priorityClassObject(name: string): NewObject {
   };
 }
 
-function serviceCidrObject({ serviceRange: own = USUAL_SERVICE_RANGE, serviceRange6 }: BootstrapConfig): NewObject {
+function serviceCidrObject({ serviceRange: own = DEFAULT_SERVICE_RANGE, serviceRange6 }: BootstrapConfig): NewObject {
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'ServiceCIDR',
@@ -131,7 +131,7 @@ export function withDialableServer(existing: KubeObject, expected: NewObject): K
   const { name, namespace } = existing.metadata;
   if (expected.kind !== 'ConfigMap' || name !== 'cluster-info' || namespace !== 'kube-public') return existing;
   const kubeconfig: string = existing['data']?.kubeconfig ?? '';
-  const host = hostOfAuthority(SERVER_LINE.exec(kubeconfig)?.[1] ?? '/');
+  const host = parseHost(SERVER_LINE.exec(kubeconfig)?.[1] ?? '/');
   if (host === undefined || !isWildcardHost(host)) return existing;
   const [line] = SERVER_LINE.exec((expected['data'] as { kubeconfig: string }).kubeconfig)!;
   return { ...existing, data: { ...existing['data'], kubeconfig: kubeconfig.replace(SERVER_LINE, line) } };

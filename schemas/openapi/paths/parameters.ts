@@ -63,7 +63,7 @@ const pathParameters: Readonly<Record<string, string>> = {
 };
 
 /** Old clients look for these two inline in the operation, and do not follow a `$ref`. */
-const lookedFor: ReadonlySet<string> = new Set(['dryRun', 'fieldValidation']);
+const inlineParameters: ReadonlySet<string> = new Set(['dryRun', 'fieldValidation']);
 
 const wireName = (key: string) => key.replace(/-.*/, '');
 const sharedRef = (key: string): Json => ({ $ref: `#/parameters/${key}` });
@@ -81,7 +81,7 @@ function parameterOf(name: string, where: 'path' | 'query', [type, description]:
 export function queryParametersOf(keys: readonly string[], dialect: Dialect): Named[] {
   return keys.map((key) => {
     const name = wireName(key);
-    const isShared = dialect === 2 && !lookedFor.has(key);
+    const isShared = dialect === 2 && !inlineParameters.has(key);
     return { name, value: isShared ? sharedRef(key) : parameterOf(name, 'query', queryParameters[key]!, dialect) };
   });
 }
@@ -120,7 +120,7 @@ const bodyOf = (schema: string, more: Json): Json => ({ name: 'body', in: 'body'
 /** The shared parameter definitions that Swagger operations refer to. */
 export function sharedParameters(): Json {
   const queries = Object.keys(queryParameters)
-    .filter((key) => !lookedFor.has(key))
+    .filter((key) => !inlineParameters.has(key))
     .map((key) => [key, parameterOf(wireName(key), 'query', queryParameters[key]!, 2)]);
   const paths = Object.entries(pathParameters).map(([name, description]) => [
     `${name}-in-path`,

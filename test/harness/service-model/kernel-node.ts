@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { programPath } from '../../../node-agent/network/machine-program.js';
-import type { Front } from '../../../networking/services/fronts.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
 import type { PolicyCluster } from '../../model/policy-cluster.js';
 import {
   END_PORTS,
@@ -117,7 +117,7 @@ export class KernelNode {
     await outside.tell({ do: 'listen', addresses: [], ports: END_PORTS });
   }
 
-  load(fronts: readonly Front[]): Promise<void> {
+  load(fronts: readonly Frontend[]): Promise<void> {
     return this.#node.tell({ do: 'load', fronts });
   }
 
@@ -127,7 +127,7 @@ export class KernelNode {
   }
 
   /** `left`: ends such as `10.200.0.10:9001`. */
-  endFlows(fronts: readonly Front[], left: readonly string[] = []): Promise<number> {
+  endFlows(fronts: readonly Frontend[], left: readonly string[] = []): Promise<number> {
     return this.#node.tell({ do: 'end flows', fronts, left });
   }
 

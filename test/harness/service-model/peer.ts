@@ -12,7 +12,7 @@ import type { ServiceDriver } from '../../../node-agent/network/services/service
 import type { ServiceRules } from '../../../node-agent/network/services/service-rules.js';
 import { endStaleFlows } from '../../../node-agent/network/services/stale-flows.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
-import type { Front } from '../../../networking/services/fronts.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
 import { ManualClock } from '../manual-clock.js';
 import type { ProductPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';
@@ -22,8 +22,8 @@ export type Order =
   | { readonly do: 'forward' }
   | ({ readonly do: 'guard' } & ProductPolicies)
   | { readonly do: 'listen'; readonly addresses: readonly string[]; readonly ports: readonly number[] }
-  | { readonly do: 'load'; readonly fronts: readonly Front[] }
-  | { readonly do: 'end flows'; readonly fronts: readonly Front[]; readonly left: readonly string[] }
+  | { readonly do: 'load'; readonly fronts: readonly Frontend[] }
+  | { readonly do: 'end flows'; readonly fronts: readonly Frontend[]; readonly left: readonly string[] }
   | {
       readonly do: 'dial';
       readonly address: string;

@@ -1,12 +1,12 @@
 /** The product's answer to the same objects: feeds, fronts, and who has which. */
 import { endpointSliceFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { FrontClaims } from '../../../networking/services/front-claims.js';
-import { type Front, frontsOf } from '../../../networking/services/fronts.js';
+import { FrontendClaims } from '../../../networking/services/frontend-claims.js';
+import { type Frontend, frontendsOf } from '../../../networking/services/frontends.js';
 import { type GeneratedCluster, NODE_ADDRESS } from './generated-services.js';
 
-export function productFronts({ services, slices, zone }: GeneratedCluster): readonly Front[] {
-  const claims = new FrontClaims();
+export function productFronts({ services, slices, zone }: GeneratedCluster): readonly Frontend[] {
+  const claims = new FrontendClaims();
   const place = { node: 'a', zone: zone || undefined, addresses: [NODE_ADDRESS] };
   const ends = slices.map((slice, i) =>
     endpointSliceFeed.project({
@@ -20,7 +20,7 @@ export function productFronts({ services, slices, zone }: GeneratedCluster): rea
     const object = { metadata: { name, namespace: 'shop' }, spec, status: { loadBalancer: { ingress } } };
     const item = serviceFeed.project(object as unknown as KubeObject);
     const own = ends.flatMap((slice) => (slice?.service === `shop/${name}` ? slice : []));
-    if (item) claims.put(`shop/${name}`, frontsOf(item, own, place));
+    if (item) claims.put(`shop/${name}`, frontendsOf(item, own, place));
   }
   return Array.from(claims.all(), ({ front }) => front);
 }

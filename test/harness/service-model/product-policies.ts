@@ -2,7 +2,7 @@
 import type { HeldAddress } from '../../../node-agent/network/policies/policy-rules.js';
 import { memberItem, type PolicyItem, ruleItems } from '../../../networking/policies/policy-feed.js';
 import { membersOf, nodeRules } from '../../../networking/policies/node-rules.js';
-import { passagesOf } from '../../../networking/policies/passages.js';
+import { compilePolicy } from '../../../networking/policies/compile-policy.js';
 import type { PolicyCluster } from '../../model/policy-cluster.js';
 
 export interface ProductPolicies {
@@ -11,7 +11,9 @@ export interface ProductPolicies {
 }
 
 export function productPolicies({ pods, policies, namespaces }: PolicyCluster): ProductPolicies {
-  const compiled = policies.map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, passagesOf(one)] as const);
+  const compiled = policies.map(
+    (one) => [`${one.metadata.namespace}/${one.metadata.name}`, compilePolicy(one)] as const,
+  );
   const rules = nodeRules(pods, new Map(compiled));
   const members = [...rules.sets].flatMap(([name, set]) =>
     [...membersOf(set, pods, namespaces)].map((element) => [memberItem(name, element), true] as const),

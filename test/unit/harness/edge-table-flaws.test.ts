@@ -1,21 +1,21 @@
 import test from 'ava';
-import type { EdgeHost, EdgeListener, EdgeRule, EdgeTable } from '../../../networking/proxy/edge-table.js';
+import type { VirtualHost, ProxyListener, ProxyRule, RoutingTable } from '../../../networking/proxy/routing-table.js';
 import { flawsOf } from '../../harness/edge-table-flaws.js';
 
-const aRule = (rule: Partial<EdgeRule> = {}): EdgeRule => ({
+const aRule = (rule: Partial<ProxyRule> = {}): ProxyRule => ({
   id: 'r1',
   source: 'Ingress/default/web',
   path: { kind: 'prefix', value: '/' },
   action: { kind: 'forward', targets: [{ weight: 1, pool: 'p1' }] },
   ...rule,
 });
-const aHost = (name: string, ...rules: EdgeRule[]): EdgeHost => ({ name, rules });
-const aListener = (...hosts: EdgeHost[]): EdgeListener => ({
+const aHost = (name: string, ...rules: ProxyRule[]): VirtualHost => ({ name, rules });
+const aListener = (...hosts: VirtualHost[]): ProxyListener => ({
   id: 'http',
   port: 80,
   serves: { protocol: 'HTTP', hosts },
 });
-const aTable = (...listeners: EdgeListener[]): EdgeTable => ({
+const aTable = (...listeners: ProxyListener[]): RoutingTable => ({
   listeners,
   pools: { p1: { source: 'default/web:80', protocol: 'http', ends: [{ address: '10.0.0.1', port: 8080 }] } },
   certificates: {},
@@ -27,7 +27,7 @@ test('a whole table has no flaw', (t) => {
 });
 
 test('a path or host that would be more than one word in a file is a flaw', (t) => {
-  const isFound = (listener: EdgeListener) => flawsOf(aTable(listener)).length > 0;
+  const isFound = (listener: ProxyListener) => flawsOf(aTable(listener)).length > 0;
   for (const value of ['/a b', '/a\nb.example/ p1', '/a\r', '/a\u0000', '/ä', '#a', '', 'a']) {
     t.true(isFound(aListener(aHost('a.example', aRule({ path: { kind: 'prefix', value } })))), JSON.stringify(value));
   }

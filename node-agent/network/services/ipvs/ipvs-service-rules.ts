@@ -3,7 +3,7 @@
  * check, so that what others did is put right, and connections outlive the agent. A change goes by what is remembered, since the kernel can only list all Services at once.
  */
 import { readFile } from 'node:fs/promises';
-import type { Front } from '../../../../networking/services/fronts.js';
+import type { Frontend } from '../../../../networking/services/frontends.js';
 import { runProgram } from '../../machine-program.js';
 import { frontKey } from '../front-elements.js';
 import { digitOf } from '../rule-families.js';
@@ -12,7 +12,7 @@ import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } 
 import { SERVERS_FILE } from './ipvs-support.js';
 
 export class IpvsServiceRules implements ServiceRules {
-  readonly #fronts = new Map<string, Front>();
+  readonly #fronts = new Map<string, Frontend>();
   /** What the kernel has, by names. */
   #servers = new Map<string, VirtualServer>();
 
@@ -22,7 +22,7 @@ export class IpvsServiceRules implements ServiceRules {
     private readonly refusing: ServiceRules,
   ) {}
 
-  async load(fronts: readonly Front[]): Promise<void> {
+  async load(fronts: readonly Frontend[]): Promise<void> {
     const before = await servedBy(this.table);
     this.#fronts.clear();
     const names = new Set(this.#note(fronts).map(serverName));
@@ -32,7 +32,7 @@ export class IpvsServiceRules implements ServiceRules {
   }
 
   /** Whoever is led to IPVS finds ends there. What the kernel refuses has been changed by others. */
-  async change(fronts: readonly Front[], gone: readonly Front[]): Promise<void> {
+  async change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
     await this.#lead(this.#note(fronts)).catch(() => this.#leadAll());
     await this.refusing.change(fronts, gone);
     for (const front of gone) this.#fronts.delete(frontKey(front));
@@ -58,7 +58,7 @@ export class IpvsServiceRules implements ServiceRules {
   }
 
   /** The rules around it lead the other family themselves. */
-  #note(fronts: readonly Front[]): readonly Front[] {
+  #note(fronts: readonly Frontend[]): readonly Frontend[] {
     const known = fronts.filter(isLed);
     for (const front of known) this.#fronts.set(frontKey(front), front);
     return known;
@@ -69,7 +69,7 @@ export class IpvsServiceRules implements ServiceRules {
     await this.#lead([...this.#fronts.values()]);
   }
 
-  async #lead(fronts: readonly Front[]): Promise<void> {
+  async #lead(fronts: readonly Frontend[]): Promise<void> {
     const lines = fronts.flatMap((front) => {
       const name = serverName(front);
       const before = this.#servers.get(name);
@@ -87,7 +87,7 @@ export class IpvsServiceRules implements ServiceRules {
   }
 }
 
-const isLed = ({ address }: Front): boolean => digitOf(address) === 4;
+const isLed = ({ address }: Frontend): boolean => digitOf(address) === 4;
 
 /** What an agent has led by this table; nothing where there is none. */
 export async function servedBy(table: string): Promise<readonly string[]> {

@@ -1,7 +1,7 @@
 /** Fronts as the kernel's load balancer has them (`/proc/net/ip_vs`), and the lines by which ipvsadm makes them so. Pure. */
 import type { Protocol } from '../../../../schemas/messages/service-feeds.js';
-import type { End } from '../../../../networking/services/chosen-ends.js';
-import type { Front } from '../../../../networking/services/fronts.js';
+import type { ServiceEndpoint } from '../../../../networking/services/choose-endpoints.js';
+import type { Frontend } from '../../../../networking/services/frontends.js';
 
 export interface LoadedEnd {
   /** 0: it gets no new clients. */
@@ -16,14 +16,14 @@ export interface VirtualServer {
   readonly ends: ReadonlyMap<string, LoadedEnd>;
 }
 
-type Place = Pick<Front, 'address' | 'protocol' | 'port'>;
+type Place = Pick<Frontend, 'address' | 'protocol' | 'port'>;
 
 const OPTIONS: Readonly<Record<Protocol, string>> = { TCP: '-t', UDP: '-u', SCTP: '--sctp-service' };
 
 /** `-t 10.96.0.5:80`, as ipvsadm names it. */
 export const serverName = ({ address, protocol, port }: Place): string => `${OPTIONS[protocol]} ${address}:${port}`;
 
-const endName = ({ address, port }: End): string => `${address}:${port}`;
+const endName = ({ address, port }: ServiceEndpoint): string => `${address}:${port}`;
 
 /** By their names. */
 export function serversIn(table: string): Map<string, VirtualServer> {
@@ -59,7 +59,7 @@ const LEAVING: LoadedEnd = { weight: 0, connections: 1 };
  * What becomes of `there` for this front; undefined where nothing is left. An end that leaves gets no new clients, and goes once the kernel has said that it has none. Those of UDP know
  * no end, so they are led to another at once.
  */
-export function serverAfter(front: Front, there: VirtualServer | undefined): VirtualServer | undefined {
+export function serverAfter(front: Frontend, there: VirtualServer | undefined): VirtualServer | undefined {
   const ends = new Map(front.ends.map((end) => [endName(end), SERVING]));
   for (const [end, { weight, connections }] of there?.ends ?? [])
     if (!ends.has(end) && front.protocol !== 'UDP' && weight + connections > 0) ends.set(end, LEAVING);

@@ -1,7 +1,7 @@
 import { hiddenKinds, storedKinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { structureOf } from '../../../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../../../schemas/openapi/structural.js';
 import { anyFields } from '../../../harness/any-fields.js';
 import { type Mechanism, oneOf, picksFor, sortedJson } from '../mechanism.js';
 
@@ -49,7 +49,7 @@ export const builtInObjects: Mechanism<KubeObject> = {
   },
   answer(object) {
     const kind = builtInKinds.find((one) => one.kind === object.kind && apiVersionOf(one) === object.apiVersion)!;
-    const { object: decoded, error } = structureOf(object, kind.schema, 'Ignore');
+    const { object: decoded, error } = normalizeObject(object, kind.schema, 'Ignore');
     if (error !== undefined) return 'refused';
     const whole = structuredClone(decoded) as KubeObject;
     kind.applyDefaults(whole);

@@ -2,7 +2,7 @@ import { newObject } from '../../../../actors/resources/creation.js';
 import { InvalidError } from '../../../../schemas/errors.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { structureOf } from '../../../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../../../schemas/openapi/structural.js';
 import { anyFields } from '../../../harness/any-fields.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
 import { type Mechanism, oneOf, picksFor } from '../mechanism.js';
@@ -81,7 +81,7 @@ export const createdObjects: Mechanism<KubeObject> = {
   },
   answer(object) {
     const kind = kinds.find((one) => one.kind === object.kind && apiVersionOf(one) === object.apiVersion)!;
-    const { object: decoded, error } = structureOf(object, kind.schema, 'Ignore');
+    const { object: decoded, error } = normalizeObject(object, kind.schema, 'Ignore');
     if (error !== undefined) return 'refused';
     try {
       return said(newObject(structuredClone(decoded) as never, kind, { nowMs: 0, uuid: () => 'u' }).object);

@@ -1,8 +1,8 @@
-import { valueErrors } from '../../../../schemas/custom/check-value.js';
+import { validateValue } from '../../../../schemas/custom/check-value.js';
 import { withDefaults } from '../../../../schemas/custom/defaults.js';
 import type { JsonSchema } from '../../../../schemas/custom/definition.js';
 import { keyedListErrors } from '../../../../schemas/custom/keyed-lists.js';
-import { pruned } from '../../../../schemas/custom/prune.js';
+import { prune } from '../../../../schemas/custom/prune.js';
 import { SchemaNode } from '../../../../schemas/custom/schema-node.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf, sortedJson } from '../mechanism.js';
 
@@ -135,9 +135,9 @@ export const customObjects: Mechanism<{ schema: JsonSchema; object: Json }> = {
   },
   answer({ schema, object }) {
     const node = nodeOf(schema);
-    const { value, unknown } = pruned(object, node, true);
+    const { value, unknown } = prune(object, node, true);
     const whole = withDefaults(value, node) as Json;
-    const errors = [...valueErrors(whole, node), ...keyedListErrors(whole, node)];
+    const errors = [...validateValue(whole, node), ...keyedListErrors(whole, node)];
     const texts = errors.map(({ field, message }) => `${field}: ${message}`).sort();
     return [sortedJson(whole), unknown.join(' '), texts.join('\n')].join('\n');
   },

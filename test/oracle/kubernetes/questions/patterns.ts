@@ -1,4 +1,4 @@
-import { Pattern, whyNoPattern } from '../../../../schemas/cel/regex/pattern.js';
+import { Pattern, findPatternError } from '../../../../schemas/cel/regex/pattern.js';
 import { type Mechanism, oneOf, type Pick, picksFor } from '../mechanism.js';
 
 /** Of which patterns are made, good and bad ones; a space parts them, and `␠` is one. */
@@ -29,5 +29,5 @@ export const patterns: Mechanism<{ pattern: string; texts: readonly string[] }> 
     return { pattern: somePattern(pick), texts: someTexts(pick) };
   },
   answer: ({ pattern, texts }) =>
-    whyNoPattern(pattern) ?? texts.map((text) => (Pattern.of(pattern).test(text) ? 1 : 0)).join(''),
+    findPatternError(pattern) ?? texts.map((text) => (Pattern.of(pattern).test(text) ? 1 : 0)).join(''),
 };

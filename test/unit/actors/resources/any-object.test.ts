@@ -6,7 +6,7 @@ import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { hiddenKinds, storedKinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { structureOf } from '../../../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../../../schemas/openapi/structural.js';
 import { anyFields, picksOf } from '../../../harness/any-fields.js';
 import { fc } from '../../../harness/fast-check.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
@@ -15,7 +15,7 @@ const rules = { nowMs: 0, uuid: () => 'u' };
 function decoded(kind: KindDefinition, fields: object, name = 'x'): KubeObject {
   const head = { apiVersion: apiVersionOf(kind), kind: kind.kind };
   const metadata = { name, uid: 'u', ...(kind.namespaced ? { namespace: 'default' } : {}) };
-  return structureOf({ ...fields, ...head, metadata }, kind.schema, 'Ignore').object as KubeObject;
+  return normalizeObject({ ...fields, ...head, metadata }, kind.schema, 'Ignore').object as KubeObject;
 }
 
 /** Undefined if it is refused as a client's error; any other error is ours. */

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { parse } from 'yaml';
-import type { EdgeTable } from '../../../../networking/proxy/edge-table.js';
+import type { RoutingTable } from '../../../../networking/proxy/routing-table.js';
 import type {
   GatewayItem,
   ListenerSetItem,
@@ -34,7 +34,7 @@ test('a route leads from the hosts that it shares with the listener to its Servi
   t.is(outcome('b.example'), '404 no-route');
   t.is(outcome('b.other'), '404 no-route');
   t.deepEqual(conditionsOf(world), ['Accepted=True Accepted', 'ResolvedRefs=True ResolvedRefs']);
-  t.is(planOf(world).listenersSeen[0]!.attachedRoutes, 1);
+  t.is(planOf(world).resolvedListeners[0]!.attachedRoutes, 1);
 });
 
 test('no rule of an Ingress has the id of one of a route, whatever its namespace is called', (t) => {
@@ -45,7 +45,7 @@ test('no rule of an Ingress has the id of one of a route, whatever its namespace
     gateways: { 'shop/gw': plain },
     routes: { 'shop/r': aRoute(`{ rules: [{ ${toWeb} }] }`) },
   });
-  const idsOf = ({ listeners: [listener] }: EdgeTable) =>
+  const idsOf = ({ listeners: [listener] }: RoutingTable) =>
     listener?.serves.protocol === 'HTTP' ? listener.serves.hosts.flatMap(({ rules }) => rules.map(({ id }) => id)) : [];
   t.deepEqual([idsOf(ofIngress), idsOf(table)], [['httproute.shop.r.0.0'], ['httproute..shop.r.0.0']]);
 });
@@ -136,7 +136,7 @@ test('listeners choose their routes by namespace, kind and hostname', (t) => {
 
 test('listeners say what is wrong with them, and a younger Gateway waits for the place of an older', (t) => {
   const saidOf = (gateways: World['gateways']) =>
-    planOf({ gateways }).listenersSeen.map(
+    planOf({ gateways }).resolvedListeners.map(
       (one) =>
         `${one.gateway} ${one.listener.name}: ${listenerConditions(one)
           .filter(({ type, status }) => (status === 'False') !== (type === 'Conflicted'))
@@ -166,7 +166,7 @@ test('a Gateway that would answer the clients of another has an address of its o
   const younger = { ...plain, created: '2026-02-01T00:00:00Z' };
   const named = aGateway('[{ name: http, port: 80, protocol: HTTP, hostname: a.example }]', { created: '2026-03' });
   const placesOf = (gateways: World['gateways'], own = '127.0.0.1') =>
-    planOf({ gateways, addresses: [own] }).listenersSeen.map((one) => [
+    planOf({ gateways, addresses: [own] }).resolvedListeners.map((one) => [
       one.gateway,
       one.address ?? one.holder ?? one.misplaced?.reason,
     ]);
@@ -218,11 +218,11 @@ test("a Gateway with another protocol on a port of everybody's Ingresses is neve
   ]) {
     const gateway = aGateway(`[{ name: own, ${listener} }]`);
     const placesOf = (address: string, more: Partial<GatewayItem> = {}) => {
-      const { listeners, listenersSeen } = planOf({
+      const { listeners, resolvedListeners } = planOf({
         gateways: { 'shop/gw': { ...gateway, ...more } },
         addresses: [address],
       });
-      return [listeners.map((one) => one.address), listenersSeen[0]?.misplaced?.reason];
+      return [listeners.map((one) => one.address), resolvedListeners[0]?.misplaced?.reason];
     };
     t.deepEqual(placesOf('127.0.0.1'), [['127.0.0.2'], undefined], listener);
     t.deepEqual(placesOf('127.0.0.1', { wanted: [{ value: '127.0.0.1' }] }), [[], 'AddressNotUsable'], listener);
@@ -251,7 +251,7 @@ test('a ListenerSet gives a Gateway listeners that it has not yet, from namespac
     routes: { 'other/r': aRoute(`{ rules: [{ ${toWeb} }] }`, { parentRefs: [{ kind: 'ListenerSet', name: 's' }] }) },
   };
   t.deepEqual(
-    planOf(world).listenersSeen.map(({ owner, conflict }) => [owner, conflict?.reason]),
+    planOf(world).resolvedListeners.map(({ owner, conflict }) => [owner, conflict?.reason]),
     [
       ['Gateway/shop/gw', undefined],
       ['ListenerSet/other/s', 'HostnameConflict'],
@@ -289,7 +289,7 @@ test('connections of TLSRoutes and TCPRoutes go to the oldest route of their nam
   ]);
   t.deepEqual(tcp, { protocol: 'TCP', targets: [{ weight: 1, pool: 'shop.next.8080.tcp' }] });
   t.deepEqual(
-    planOf(world).listenersSeen.map(({ attachedRoutes }) => attachedRoutes),
+    planOf(world).resolvedListeners.map(({ attachedRoutes }) => attachedRoutes),
     [1, 0, 2],
   );
   t.is(conditionsOf(world, 'TCPRoute/shop/db2')[0], 'Accepted=True Accepted');
@@ -386,8 +386,8 @@ test('a Gateway asks clients for certificates port by port, and serves nothing w
     validation: { mode, caCertificateRefs: [{ kind: 'ConfigMap', name }] },
   });
   const seenIn = (gateway: GatewayItem) => {
-    const { listenersSeen, gateways } = planOf({ gateways: { 'shop/gw': gateway } });
-    const seen = listenersSeen.map(({ clients, refused, unresolved }) => [
+    const { resolvedListeners, gateways } = planOf({ gateways: { 'shop/gw': gateway } });
+    const seen = resolvedListeners.map(({ clients, refused, unresolved }) => [
       clients !== undefined,
       refused?.reason,
       unresolved?.reason,

@@ -22,8 +22,8 @@ const saying = { generation: 1, now: '2026-01-01T00:00:00Z' };
 const certificate = 'certificateRefs: [{ name: tls }]';
 
 function statusOf(gateway: GatewayItem, before?: GatewayStatus): GatewayStatus {
-  const { gateways, listenersSeen } = planOf({ gateways: { 'shop/gw': gateway } });
-  return gatewayStatus(gateways.get('shop/gw')!, listenersSeen, ['192.0.2.1'], 0, before, saying);
+  const { gateways, resolvedListeners } = planOf({ gateways: { 'shop/gw': gateway } });
+  return gatewayStatus(gateways.get('shop/gw')!, resolvedListeners, ['192.0.2.1'], 0, before, saying);
 }
 
 const summarize = ({ conditions = [] }: Pick<GatewayStatus, 'conditions'>): string[] =>

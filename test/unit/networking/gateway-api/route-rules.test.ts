@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { EdgeRule } from '../../../../networking/proxy/edge-table.js';
+import type { ProxyRule } from '../../../../networking/proxy/routing-table.js';
 import type { RouteKind } from '../../../../schemas/messages/gateway-objects.js';
 import { flawsOf } from '../../../harness/edge-table-flaws.js';
 import {
@@ -18,7 +18,7 @@ const withRules = (rules: string, kind: RouteKind = 'HTTPRoute'): World => ({
   routes: { 'shop/r': aRoute(`{ rules: [${rules}] }`, { kind }) },
 });
 
-function compiled(rule: string): EdgeRule {
+function compiled(rule: string): ProxyRule {
   const { table } = outcomesOf(withRules(rule));
   const { serves } = table.listeners[0]!;
   return (serves.protocol === 'HTTP' ? serves.hosts : [])[0]!.rules[0]!;
@@ -89,7 +89,7 @@ test('a route without a valid rule is not accepted, and another route does not r
   const world = { ...closed, routes: { ...closed.routes, 'shop/open': aRoute(`{ rules: [{ ${toWeb} }] }`) } };
   t.is(outcomesOf(world).outcome('a', '/admin'), '500 invalid-filter');
   t.deepEqual(conditionsOf(world), ['Accepted=False UnsupportedValue', 'ResolvedRefs=False InvalidKind']);
-  t.is(planOf(world).listenersSeen[0]!.attachedRoutes, 1);
+  t.is(planOf(world).resolvedListeners[0]!.attachedRoutes, 1);
 });
 
 test('the filters of an only backend are applied', (t) => {

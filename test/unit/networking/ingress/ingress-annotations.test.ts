@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { EdgeRule } from '../../../../networking/proxy/edge-table.js';
+import type { ProxyRule } from '../../../../networking/proxy/routing-table.js';
 import { flawsOf } from '../../../harness/edge-table-flaws.js';
 import { anIngress, aService, edgeTable, type EdgeWorld, outcomeOf, planOf } from '../../../harness/edge-parts.js';
 
@@ -20,7 +20,7 @@ const worldOf = (annotations: Readonly<Record<string, string>>, more = {}): Edge
 });
 
 /** Those of the host `a.example`. */
-function rulesOf(world: EdgeWorld): readonly EdgeRule[] {
+function rulesOf(world: EdgeWorld): readonly ProxyRule[] {
   const table = edgeTable(world);
   const { serves } = table.listeners[0]!;
   return serves.protocol === 'HTTP' ? serves.hosts.find(({ name }) => name === 'a.example')!.rules : [];

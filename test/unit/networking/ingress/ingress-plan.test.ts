@@ -1,5 +1,5 @@
 import test from 'ava';
-import { countsOn } from '../../../../networking/proxy/edge-plan.js';
+import { routesNewClientsTo } from '../../../../networking/proxy/routing-plan.js';
 import { flawsOf } from '../../../harness/edge-table-flaws.js';
 import { weakCertificate } from '../../../harness/rsa-certificate.js';
 import type { IngressItem } from '../../../../schemas/messages/ingress-feeds.js';
@@ -249,7 +249,7 @@ test('ends that leave keep their clients, and get new ones while there is nobody
   ]);
   t.deepEqual(endsOf(leaving), [['10.1.0.1', false]]);
   const countedOn = (...states: object[]) =>
-    ['10.1.0.1', '10.1.0.2'].map((one) => countsOn(edgeTable(world(...states)), one));
+    ['10.1.0.1', '10.1.0.2'].map((one) => routesNewClientsTo(edgeTable(world(...states)), one));
   t.deepEqual(countedOn({}, leaving), [true, false]);
   t.deepEqual(countedOn(leaving, leaving), [false, false], 'the last pods of a Service must not wait for the edge');
 });

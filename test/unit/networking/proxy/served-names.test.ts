@@ -1,8 +1,8 @@
 import test from 'ava';
-import type { EdgeHost, EdgeTable } from '../../../../networking/proxy/edge-table.js';
+import type { VirtualHost, RoutingTable } from '../../../../networking/proxy/routing-table.js';
 import { servedNames } from '../../../../networking/proxy/served-names.js';
 
-const hostsOf = (...names: (readonly [string, EdgeHost['labels']?])[]): Pick<EdgeTable, 'listeners'> => ({
+const hostsOf = (...names: (readonly [string, VirtualHost['labels']?])[]): Pick<RoutingTable, 'listeners'> => ({
   listeners: [
     {
       id: 'http-80',

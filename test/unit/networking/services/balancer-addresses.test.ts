@@ -6,7 +6,7 @@ import {
   balancerNode,
   planBalancer,
 } from '../../../../networking/services/balancer-addresses.js';
-import { networkSaid, NETWORK_CONDITION } from '../../../../networking/services/node-network-condition.js';
+import { toNetworkCondition, NETWORK_CONDITION } from '../../../../networking/services/node-network-condition.js';
 
 const aNode = (
   taken: readonly string[] | undefined,
@@ -17,7 +17,7 @@ const aNode = (
     status: {
       addresses: [{ type: 'InternalIP', address: more.address ?? '192.0.2.1' }],
       conditions: [
-        { type: NETWORK_CONDITION, status: 'False', ...networkSaid(taken) },
+        { type: NETWORK_CONDITION, status: 'False', ...toNetworkCondition(taken) },
         { type: 'Ready', status: more.ready ?? 'True' },
       ],
     },
@@ -75,7 +75,7 @@ test('it is served on every node where its ports are free, and the reason for th
     addresses: ['192.0.2.2'],
     hurdles: ['port 80/TCP of the nodes is already used by Service b/other'],
   });
-  t.deepEqual(planBalancer(wanting(['80/UDP']), nodes, [wanting(['80/TCP'], ['192.0.2.1'])], undefined).hurdles, []);
+  t.deepEqual(planBalancer(wanting(['80/UDP']), nodes, [wanting(['80/TCP'], ['192.0.2.1'])], undefined).obstacles, []);
 });
 
 test('one that takes outside connections only beside its pods is told only where these are', (t) => {

@@ -1,6 +1,6 @@
 /** 20,000 clusters go through with TROUPE_SERVICE_CLUSTERS=20000, which takes some seconds more; the same seeds each time. */
 import test from 'ava';
-import type { Front } from '../../../../networking/services/fronts.js';
+import type { Frontend } from '../../../../networking/services/frontends.js';
 import { generatedPolicies } from '../../../harness/service-model/generated-policies.js';
 import { generatedCluster, OUTSIDER } from '../../../harness/service-model/generated-services.js';
 import { attemptOf, guardedQuestions } from '../../../harness/service-model/guarded-model.js';
@@ -12,7 +12,7 @@ import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 const CLUSTERS = Number(process.env['TROUPE_SERVICE_CLUSTERS'] ?? 2_000);
 
 /** What a front does, by its own description. */
-function answered(fronts: readonly Front[], { address, port, from, source }: Question): Expected {
+function answered(fronts: readonly Frontend[], { address, port, from, source }: Question): Expected {
   const front = fronts.find((one) => one.address === address && one.port === port);
   if (!front) return 'not ours';
   if (front.sources && !front.sources.some((range) => isIn(source, range))) return 'dropped';

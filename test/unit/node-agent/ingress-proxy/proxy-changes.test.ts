@@ -6,7 +6,7 @@ import { runtimeChange } from '../../../../node-agent/ingress-proxy/haproxy/prox
 import { textsOf } from '../../../../node-agent/ingress-proxy/haproxy/proxy-files.js';
 import type { RuntimeCommand } from '../../../../node-agent/ingress-proxy/haproxy/runtime-command.js';
 import { trialTexts } from '../../../../node-agent/ingress-proxy/haproxy/trial-texts.js';
-import type { EdgeTable } from '../../../../networking/proxy/edge-table.js';
+import type { RoutingTable } from '../../../../networking/proxy/routing-table.js';
 import { aService, anIngress, edgeTable, theEnds, tlsData } from '../../../harness/edge-parts.js';
 
 const place = { addresses: ['127.0.0.1'], ownCertificate: 'OWN' };
@@ -27,7 +27,7 @@ interface World {
   readonly port?: number;
 }
 
-function tableFor({ hosts = ['a.example'], pods = 1, secret, port = 8_080 }: World): EdgeTable {
+function tableFor({ hosts = ['a.example'], pods = 1, secret, port = 8_080 }: World): RoutingTable {
   const backend = `{ service: { name: web, port: { number: ${port} } } }`;
   const rules = hosts.map(
     (host) => `{ host: ${host}, http: { paths: [{ path: /, pathType: Prefix, backend: ${backend} }] } }`,

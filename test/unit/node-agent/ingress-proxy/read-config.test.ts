@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ReadConfig } from '../../../../node-agent/ingress-proxy/read-config.js';
-import { edgeSecret } from '../../../../networking/ingress/ingress-sources.js';
+import { parseSecret } from '../../../../networking/ingress/ingress-sources.js';
 import type { Secret } from '../../../../schemas/meta/object.js';
 import { tlsData } from '../../../harness/edge-parts.js';
 
@@ -16,7 +16,7 @@ function started() {
       return data && ({ metadata: { namespace, name, resourceVersion }, data } as unknown as Secret);
     },
   };
-  const secrets = new ReadConfig(source, ({ data }) => edgeSecret(data));
+  const secrets = new ReadConfig(source, ({ data }) => parseSecret(data));
   return { secrets, there, asked, state };
 }
 

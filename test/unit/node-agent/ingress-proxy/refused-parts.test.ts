@@ -2,16 +2,16 @@ import test from 'ava';
 import { compileTable } from '../../../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import { CONFIG_FILE, textsOf } from '../../../../node-agent/ingress-proxy/haproxy/proxy-files.js';
 import { RefusedParts } from '../../../../node-agent/ingress-proxy/haproxy/refused-parts.js';
-import type { EdgeRule, EdgeTable } from '../../../../networking/proxy/edge-table.js';
+import type { ProxyRule, RoutingTable } from '../../../../networking/proxy/routing-table.js';
 
-const ruleOf = (id: string, regex: string): EdgeRule => ({
+const ruleOf = (id: string, regex: string): ProxyRule => ({
   id,
   source: `Ingress/shop/${id}`,
   path: { kind: 'regex', value: regex },
   action: { kind: 'forward', targets: [{ weight: 1, pool: 'web' }] },
 });
 
-const tableOf = (rules: readonly EdgeRule[], pods = 1): EdgeTable => ({
+const tableOf = (rules: readonly ProxyRule[], pods = 1): RoutingTable => ({
   listeners: [
     { id: 'http-80', port: 80, serves: { protocol: 'HTTP', hosts: [{ name: 'a.example', rules }] } },
     {
@@ -35,7 +35,7 @@ const tableOf = (rules: readonly EdgeRule[], pods = 1): EdgeTable => ({
   certificates: { weak: { chain: 'CHAIN', key: 'KEY' } },
 });
 
-const configOf = (table: EdgeTable): string =>
+const configOf = (table: RoutingTable): string =>
   textsOf(compileTable(table, { addresses: ['127.0.0.1'], ownCertificate: 'OWN' })).get(CONFIG_FILE)!;
 
 /** As HAProxy says it of the line that a rule is made of. */

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { certificateEnds } from '../../../../node-agent/ingress-proxy/told-edge.js';
-import type { EdgeServerName, EdgeTable } from '../../../../networking/proxy/edge-table.js';
+import type { ServerName, RoutingTable } from '../../../../networking/proxy/routing-table.js';
 import { tlsData } from '../../../harness/edge-parts.js';
 
 test('a certificate is read once, however many hosts have it and however often somebody asks when it ends', (t) => {
@@ -14,10 +14,8 @@ test('a certificate is read once, however many hosts have it and however often s
       return chain;
     },
   };
-  const names = ['a.example', 'b.example'].map(
-    (name): EdgeServerName => ({ name, mode: 'http', certificates: ['one'] }),
-  );
-  const table: EdgeTable = {
+  const names = ['a.example', 'b.example'].map((name): ServerName => ({ name, mode: 'http', certificates: ['one'] }));
+  const table: RoutingTable = {
     listeners: [{ id: 'tls-443', port: 443, serves: { protocol: 'TLS', names, hosts: [], otherNames: 'serve' } }],
     pools: {},
     certificates: { one: certificate },

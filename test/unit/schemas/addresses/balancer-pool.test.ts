@@ -1,8 +1,8 @@
 import test from 'ava';
 import {
-  addressFor,
-  announcerOf,
-  balancerPoolOf,
+  choosePoolAddress,
+  chooseAnnouncer,
+  parseBalancerPool,
   type PoolNode,
   type PooledService,
   type PoolSpan,
@@ -15,7 +15,7 @@ const service = (more: Partial<PooledService> = {}): PooledService => ({
   ...more,
 });
 const poolOf = (text: string): readonly PoolSpan[] => {
-  const pool = balancerPoolOf(text);
+  const pool = parseBalancerPool(text);
   if (typeof pool === 'string') throw new Error(pool);
   return pool;
 };
@@ -23,7 +23,8 @@ const poolOf = (text: string): readonly PoolSpan[] => {
 test('a pool is written as ranges and prefixes, and anything else is refused in a line', (t) => {
   const pool = poolOf('192.168.1.240-192.168.1.241, 192.168.2.0/31,10.0.0.7');
   const given = new Set<string>();
-  for (let next = addressFor(pool, service(), given); next; next = addressFor(pool, service(), given)) given.add(next);
+  for (let next = choosePoolAddress(pool, service(), given); next; next = choosePoolAddress(pool, service(), given))
+    given.add(next);
   t.deepEqual([...given], ['192.168.1.240', '192.168.1.241', '192.168.2.0', '192.168.2.1', '10.0.0.7']);
   for (const wrong of ['', 'web', '192.168.1.9-192.168.1.1', '1.2.3.4-', 'fd00::/64', '1.2.3.4,,1.2.3.5'])
     t.throws(() => poolOf(wrong), { message: /^--load-balancer-pool: .* is not an IPv4 address range/ }, wrong);
@@ -31,23 +32,23 @@ test('a pool is written as ranges and prefixes, and anything else is refused in 
 
 test('a Service keeps its address, and gets the one that it asks for only where that is free', (t) => {
   const pool = poolOf('192.168.1.1-192.168.1.3');
-  t.is(addressFor(pool, service({ address: '192.168.1.2' }), new Set()), '192.168.1.2');
-  t.is(addressFor(pool, service({ address: '192.168.1.2' }), new Set(['192.168.1.2'])), '192.168.1.1');
-  t.is(addressFor(pool, service({ wanted: '192.168.1.3' }), new Set()), '192.168.1.3');
-  t.is(addressFor(pool, service({ wanted: '192.168.1.3' }), new Set(['192.168.1.3'])), undefined);
-  t.is(addressFor(pool, service({ wanted: '192.168.9.1' }), new Set()), undefined);
+  t.is(choosePoolAddress(pool, service({ address: '192.168.1.2' }), new Set()), '192.168.1.2');
+  t.is(choosePoolAddress(pool, service({ address: '192.168.1.2' }), new Set(['192.168.1.2'])), '192.168.1.1');
+  t.is(choosePoolAddress(pool, service({ wanted: '192.168.1.3' }), new Set()), '192.168.1.3');
+  t.is(choosePoolAddress(pool, service({ wanted: '192.168.1.3' }), new Set(['192.168.1.3'])), undefined);
+  t.is(choosePoolAddress(pool, service({ wanted: '192.168.9.1' }), new Set()), undefined);
 });
 
 test('whoever answers for an address goes on, and nobody else does before its time there is over', (t) => {
   const nodes = (...states: readonly PoolNode['state'][]) =>
     states.map((state, i): PoolNode => ({ name: 'abc'[i]!, state }));
-  const first = announcerOf(service(), nodes('ready', 'ready'), undefined);
+  const first = chooseAnnouncer(service(), nodes('ready', 'ready'), undefined);
   t.true(first === 'a' || first === 'b');
-  t.is(announcerOf(service({ announcer: 'b' }), nodes('ready', 'ready'), undefined), 'b');
-  t.is(announcerOf(service({ announcer: 'b' }), nodes('ready', 'silent'), undefined), 'a', 'it has run out there');
-  t.is(announcerOf(service({ announcer: 'b' }), nodes('ready', 'passed over'), undefined), 'a after b');
-  t.is(announcerOf(service({ announcer: 'gone' }), nodes('ready'), undefined), 'a after gone');
-  t.is(announcerOf(service({ announcer: 'a after b' }), nodes('ready', 'ready'), undefined), 'a after b');
-  t.is(announcerOf(service({ announcer: 'a' }), nodes('ready', 'ready'), new Set(['b'])), 'b after a');
-  t.is(announcerOf(service({ announcer: 'b' }), nodes('passed over', 'passed over'), undefined), 'b');
+  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'ready'), undefined), 'b');
+  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'silent'), undefined), 'a', 'it has run out there');
+  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'passed over'), undefined), 'a after b');
+  t.is(chooseAnnouncer(service({ announcer: 'gone' }), nodes('ready'), undefined), 'a after gone');
+  t.is(chooseAnnouncer(service({ announcer: 'a after b' }), nodes('ready', 'ready'), undefined), 'a after b');
+  t.is(chooseAnnouncer(service({ announcer: 'a' }), nodes('ready', 'ready'), new Set(['b'])), 'b after a');
+  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('passed over', 'passed over'), undefined), 'b');
 });

@@ -1,14 +1,14 @@
 import test from 'ava';
 import {
   freeRange,
-  isInTheWay,
+  mustAvoidNetwork,
   networksIn,
   type PodRanges,
-  podRangesOf,
+  parsePodRanges,
   spanOf,
 } from '../../../../schemas/addresses/pod-ranges.js';
 
-const ranges = (cidr?: string, bits?: number) => podRangesOf(cidr, bits) as PodRanges;
+const ranges = (cidr?: string, bits?: number) => parsePodRanges(cidr, bits) as PodRanges;
 const taken = (...texts: string[]) => texts.map((text) => spanOf(text)!);
 
 for (const [why, of, used, start, free] of [
@@ -34,7 +34,7 @@ for (const [cidr, bits, words] of [
   ['10.0.0.0/16', Number.NaN, /NaN/],
 ] as const)
   test(`--cluster-cidr ${cidr} with nodes of /${bits} is refused in one line`, (t) => {
-    const refusal = podRangesOf(cidr, bits);
+    const refusal = parsePodRanges(cidr, bits);
     t.regex(typeof refusal === 'string' ? refusal : '', words);
   });
 
@@ -49,5 +49,5 @@ for (const [network, cidr, isInWay] of [
   ['10.1.0.0/17', '10.1.0.0/16', true],
 ] as const)
   test(`pods ${isInWay ? 'stay out of' : 'may be in'} ${network} where ${cidr ?? 'nothing'} was chosen`, (t) => {
-    t.is(isInTheWay(spanOf(network)!, ranges(cidr)), isInWay);
+    t.is(mustAvoidNetwork(spanOf(network)!, ranges(cidr)), isInWay);
   });

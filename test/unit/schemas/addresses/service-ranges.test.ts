@@ -1,12 +1,12 @@
 import test from 'ava';
 import { parseIpRange } from '../../../../schemas/go/ip-address.js';
-import { apiServiceOf, freeServiceRange, serviceRangesOf } from '../../../../schemas/addresses/service-ranges.js';
+import { apiServiceOf, freeServiceRange, parseServiceRanges } from '../../../../schemas/addresses/service-ranges.js';
 
 const FIRST = '10.96.0.0/12';
 
 test('the flag names a range of IPv4, and may add one of IPv6', (t) => {
-  t.deepEqual(serviceRangesOf(`${FIRST}, fd00:10:96::5/112`), { range: FIRST, range6: 'fd00:10:96::/112' });
-  t.deepEqual(serviceRangesOf('172.28.3.1/16'), { range: '172.28.0.0/16' });
+  t.deepEqual(parseServiceRanges(`${FIRST}, fd00:10:96::5/112`), { range: FIRST, range6: 'fd00:10:96::/112' });
+  t.deepEqual(parseServiceRanges('172.28.3.1/16'), { range: '172.28.0.0/16' });
   for (const [text, why] of [
     ['', /"" is not a CIDR/],
     ['fd00::/112', /first range must be IPv4/],
@@ -18,7 +18,7 @@ test('the flag names a range of IPv4, and may add one of IPv6', (t) => {
     ['10.210.0.0/16', /overlaps the pod range 10\.208\.0\.0\/12/],
     ['127.1.0.0/16', /cannot be routed/],
   ] as const) {
-    const said = serviceRangesOf(text);
+    const said = parseServiceRanges(text);
     t.regex(typeof said === 'string' ? said : '', why);
   }
 });

@@ -1,13 +1,13 @@
 import test from 'ava';
-import { afterUpdate } from '../../../../schemas/apply/after-update.js';
+import { updateOwnership } from '../../../../schemas/apply/update-ownership.js';
 import { EMPTY, type FieldSet, setOfPath, union } from '../../../../schemas/apply/field-set.js';
 import { setOfText, textOfSet } from '../../../../schemas/apply/field-set-text.js';
 import {
   type ManagedEntry,
-  managedOfSent,
-  managedOfText,
-  textOfManaged,
-  textOfSole,
+  readClientManagedFields,
+  parseManagedFields,
+  serializeManagedFields,
+  serializeSingleManager,
 } from '../../../../schemas/apply/managed-fields.js';
 
 const entry = (manager: string, fields: FieldSet, more: Partial<ManagedEntry> = {}): ManagedEntry => ({
@@ -28,11 +28,11 @@ test('a list is read back from its text, whatever its names look like', (t) => {
     entry('kubelet', data('ü'), { subresource: 'status', time: undefined }),
     entry('z', data('a')),
   ];
-  const text = textOfManaged(entries);
+  const text = serializeManagedFields(entries);
   t.is((JSON.parse(text) as unknown[]).length, 3);
-  t.is(textOfManaged(managedOfText(text)), text);
+  t.is(serializeManagedFields(parseManagedFields(text)), text);
   t.deepEqual(
-    managedOfText(text).map(({ manager }) => manager),
+    parseManagedFields(text).map(({ manager }) => manager),
     ['kubelet', 'a"b', 'z'],
   );
 });
@@ -55,22 +55,22 @@ test('what a client sends is brought into the form that we write, or not read at
   const sent = (fieldsV1: unknown, more = {}) => [
     { manager: 'm', operation: 'Apply', apiVersion: 'v1', fieldsType: 'FieldsV1', fieldsV1, ...more },
   ];
-  const read = managedOfSent(sent({ 'f:p': { 'k:{ "b": 1, "a": "x" }': { 'f:b': {} }, 'x:new': {} } }))!;
+  const read = readClientManagedFields(sent({ 'f:p': { 'k:{ "b": 1, "a": "x" }': { 'f:b': {} }, 'x:new': {} } }))!;
   t.is(textOfSet(read[0]!.fields), '{"f:p":{"k:{\\"a\\":\\"x\\",\\"b\\":1}":{"f:b":{}}}}');
-  t.is(managedOfSent(sent({ nonsense: {} })), undefined);
-  t.is(managedOfSent(sent([])), undefined);
-  t.is(managedOfSent(sent({}, { operation: 'Steal' })), undefined);
-  t.is(managedOfSent(sent({}, { fieldsType: 'FieldsV2' })), undefined);
+  t.is(readClientManagedFields(sent({ nonsense: {} })), undefined);
+  t.is(readClientManagedFields(sent([])), undefined);
+  t.is(readClientManagedFields(sent({}, { operation: 'Steal' })), undefined);
+  t.is(readClientManagedFields(sent({}, { fieldsType: 'FieldsV2' })), undefined);
   let deep = {};
   for (let i = 0; i < 100_000; i++) deep = { 'f:a': deep };
-  t.is(managedOfSent(sent(deep)), undefined);
+  t.is(readClientManagedFields(sent(deep)), undefined);
 });
 
 test('of more than ten updaters the oldest become one', (t) => {
   let entries: readonly ManagedEntry[] = [];
   for (let i = 10; i < 23; i++) {
     const writer = { manager: `m${i}`, apiVersion: 'v1', subresource: '' };
-    entries = afterUpdate(entries, { changed: data(`k${i}`), removed: EMPTY }, writer, `2026-01-01T00:00:${i}Z`);
+    entries = updateOwnership(entries, { changed: data(`k${i}`), removed: EMPTY }, writer, `2026-01-01T00:00:${i}Z`);
     t.true(entries.length <= 10);
   }
   const ancient = entries.find(({ manager }) => manager === 'ancient-changes')!;
@@ -81,8 +81,8 @@ test('of more than ten updaters the oldest become one', (t) => {
 test('a write that changes nothing leaves the list as it is, and one that takes the last field of another ends its entry', (t) => {
   const entries = [entry('a', data('x'))];
   const writer = { manager: 'b', apiVersion: 'v1', subresource: '' };
-  t.is(afterUpdate(entries, { changed: EMPTY, removed: EMPTY }, writer, 'now'), entries);
-  const after = afterUpdate(entries, { changed: data('x'), removed: EMPTY }, writer, 'now');
+  t.is(updateOwnership(entries, { changed: EMPTY, removed: EMPTY }, writer, 'now'), entries);
+  const after = updateOwnership(entries, { changed: data('x'), removed: EMPTY }, writer, 'now');
   t.deepEqual(
     after.map(({ manager }) => manager),
     ['b'],
@@ -107,6 +107,6 @@ test('the list of a sole owner is the one that its entry makes, whoever had the 
     {},
   ]) {
     const one = { ...owner, ...other } as typeof owner;
-    t.is(textOfSole(one, textOfSet(fields)), textOfManaged([{ ...one, fields }]));
+    t.is(serializeSingleManager(one, textOfSet(fields)), serializeManagedFields([{ ...one, fields }]));
   }
 });

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { afterUpdate } from '../../../../schemas/apply/after-update.js';
+import { updateOwnership } from '../../../../schemas/apply/update-ownership.js';
 import { applyObject, withoutReset } from '../../../../schemas/apply/apply-object.js';
 import { changesBetween } from '../../../../schemas/apply/changes.js';
 import { resetFieldsOf } from '../../../../schemas/apply/kind-fields.js';
-import { managedOfText, textOfManaged } from '../../../../schemas/apply/managed-fields.js';
+import { parseManagedFields, serializeManagedFields } from '../../../../schemas/apply/managed-fields.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { valueSchemaOf } from '../../../../schemas/openapi/value-schema.js';
 import { root } from '../../../harness/source-rules.js';
@@ -36,13 +36,13 @@ const withoutTimes = (text: string) => text.replace(/"time":"[^"]*",/g, '');
 
 function outcomeOf({ schema, live, managed, op, manager, force = false, subresource = '', given }: Recorded) {
   const values = valueSchemaOf(schema);
-  const entries = managed === '' ? [] : managedOfText(managed);
+  const entries = managed === '' ? [] : parseManagedFields(managed);
   const writer = { manager, subresource, apiVersion: live.apiVersion };
   const kind = { schema, subresources: [{ name: 'status', kind: '', verbs: [] }] };
   const reset = resetFieldsOf(kind, subresource);
   if (op === 'update') {
     const changes = withoutReset(changesBetween(live, given, values), reset);
-    return { entries: afterUpdate(entries, changes, writer, 'now'), object: undefined };
+    return { entries: updateOwnership(entries, changes, writer, 'now'), object: undefined };
   }
   return applyObject(live, entries, { applied: given, writer, force, time: 'now', reset }, values);
 }
@@ -52,6 +52,6 @@ test('updates, applies and conflicts come out as Kubernetes’ field manager has
   for (const [i, write] of recorded.entries()) {
     const { after, error } = write;
     if (error !== undefined) t.throws(() => outcomeOf(write), { message: error }, `line ${i + 1}`);
-    else t.is(withoutTimes(textOfManaged(outcomeOf(write).entries)), after ?? '', `line ${i + 1}`);
+    else t.is(withoutTimes(serializeManagedFields(outcomeOf(write).entries)), after ?? '', `line ${i + 1}`);
   }
 });

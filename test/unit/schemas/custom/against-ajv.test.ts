@@ -1,9 +1,9 @@
 import { Ajv } from 'ajv';
 import test from 'ava';
-import { valueErrors } from '../../../../schemas/custom/check-value.js';
+import { validateValue } from '../../../../schemas/custom/check-value.js';
 import { withDefaults } from '../../../../schemas/custom/defaults.js';
 import type { JsonSchema } from '../../../../schemas/custom/definition.js';
-import { pruned } from '../../../../schemas/custom/prune.js';
+import { prune } from '../../../../schemas/custom/prune.js';
 import { SchemaNode } from '../../../../schemas/custom/schema-node.js';
 import { fc } from '../../../harness/fast-check.js';
 import { ajvSchemaOf, schemas, valuesFor } from './schemas-by-chance.js';
@@ -28,7 +28,7 @@ test('twenty thousand values are valid for a schema exactly where ajv finds them
     const isValid = judge.compile(ajvSchemaOf(schema));
     const node = new SchemaNode(schema);
     for (const value of values) {
-      const errors = valueErrors(value, node);
+      const errors = validateValue(value, node);
       if (errors.length === 0) valid++;
       if (isValid(value) !== (errors.length === 0)) throw new Error(JSON.stringify({ value, errors }));
     }
@@ -68,7 +68,7 @@ test('what ajv finds valid is pruned and gets its defaults as ajv does it, and t
       const theirs = structuredClone(value);
       if (hasNull(value) || !clean(theirs)) continue; // Where it is wrong ajv stops half-way; nulls it leaves.
       const before = JSON.stringify(value);
-      const ours = withDefaults(pruned(value, node).value, node);
+      const ours = withDefaults(prune(value, node).value, node);
       compared++;
       t.deepEqual(ours, theirs, JSON.stringify({ schema, value }));
       if (JSON.stringify(value) !== before) throw new Error(`changed: ${before}`);

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { changeErrors, valueErrors } from '../../../../schemas/custom/check-value.js';
+import { validateChange, validateValue } from '../../../../schemas/custom/check-value.js';
 import type { JsonSchema } from '../../../../schemas/custom/definition.js';
 import { SchemaNode } from '../../../../schemas/custom/schema-node.js';
 import type { FieldError } from '../../../../schemas/errors.js';
@@ -8,7 +8,7 @@ const textsOf = (errors: readonly FieldError[]) => errors.map(({ field, message 
 
 /** Of an object whose field `a` has the schema. */
 const nodeOf = (schema: JsonSchema) => new SchemaNode({ type: 'object', properties: { a: schema } });
-const textsFor = (schema: JsonSchema, a: unknown) => textsOf(valueErrors({ a }, nodeOf(schema)));
+const textsFor = (schema: JsonSchema, a: unknown) => textsOf(validateValue({ a }, nodeOf(schema)));
 
 const text: JsonSchema = { type: 'string' };
 
@@ -22,7 +22,7 @@ test('a value of another type is told with what it is', (t) => {
     'a: Invalid value: "number": a in body must be of type integer,string: "number"',
   );
   t.deepEqual(textsFor({ ...text, nullable: true }, null), []);
-  t.is(valueErrors({ a: 1 }, nodeOf(text))[0]?.reason, 'FieldValueTypeInvalid');
+  t.is(validateValue({ a: 1 }, nodeOf(text))[0]?.reason, 'FieldValueTypeInvalid');
 });
 
 const limits: readonly [schema: JsonSchema, value: unknown, message: string][] = [
@@ -90,7 +90,7 @@ test('of a hundred thousand errors a thousand are told', (t) => {
 
 const items: JsonSchema = { type: 'object', properties: { name: text, size: { type: 'integer', maximum: 5 } } };
 const change = (schema: JsonSchema, before: unknown, after: unknown) =>
-  textsOf(changeErrors({ a: after }, { a: before }, nodeOf(schema)));
+  textsOf(validateChange({ a: after }, { a: before }, nodeOf(schema)));
 
 test('what was wrong and has not changed is no error of an update', (t) => {
   t.deepEqual(change(items, { name: 'x', size: 9 }, { name: 'y', size: 9 }), []);

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { api } from '../../../../schemas/limits.js';
-import { quotesIn } from '../../../../schemas/json/count-quotes.js';
+import { countQuotes } from '../../../../schemas/json/count-quotes.js';
 import { fc } from '../../../harness/fast-check.js';
 
 const expected = (text: string) => text.replaceAll(/\\[^]?/g, '').split('"').length - 1;
@@ -8,15 +8,15 @@ const expected = (text: string) => text.replaceAll(/\\[^]?/g, '').split('"').len
 test('quotes are counted, but not those after an odd number of backslashes, wherever blocks begin', (t) => {
   const texts = fc.string({ unit: fc.constantFrom('"', '\\', 'a', 'é'), maxLength: 100 });
   fc.assert(
-    fc.property(texts, (text) => t.is(quotesIn(Buffer.from(text)), expected(text))),
+    fc.property(texts, (text) => t.is(countQuotes(Buffer.from(text)), expected(text))),
     { numRuns: 1000 },
   );
 });
 
 test('a body of any size is counted, and what an earlier one left behind is not', (t) => {
   const large = Buffer.alloc(api.requestBytesMax, '"');
-  t.is(quotesIn(large), large.length);
-  t.is(quotesIn(Buffer.from('')), 0);
-  t.is(quotesIn(Buffer.from('"')), 1);
-  t.is(quotesIn(Buffer.alloc(api.requestBytesMax * 2, '\\""')), (api.requestBytesMax * 2) / 3);
+  t.is(countQuotes(large), large.length);
+  t.is(countQuotes(Buffer.from('')), 0);
+  t.is(countQuotes(Buffer.from('"')), 1);
+  t.is(countQuotes(Buffer.alloc(api.requestBytesMax * 2, '\\""')), (api.requestBytesMax * 2) / 3);
 });

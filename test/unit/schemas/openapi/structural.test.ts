@@ -1,13 +1,13 @@
 import test from 'ava';
 import type { FieldValidation } from '../../../../schemas/messages/resource.js';
-import { structureOf } from '../../../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../../../schemas/openapi/structural.js';
 import { fc } from '../../../harness/fast-check.js';
 
 const pod = 'io.k8s.api.core.v1.Pod';
 const deployment = 'io.k8s.api.apps.v1.Deployment';
 
 const checked = (object: unknown, schema: string, mode: FieldValidation = 'Strict') => {
-  const { object: kept, unknown } = structureOf(object, schema, mode);
+  const { object: kept, unknown } = normalizeObject(object, schema, mode);
   return { object: kept as any, unknown };
 };
 
@@ -130,7 +130,7 @@ const wrong: [title: string, schema: string, object: unknown, error: string][] =
 
 for (const [title, schema, object, error] of wrong)
   test(`${title} is refused in Go's words`, (t) => {
-    t.is(structureOf(object, schema, 'Strict').error, error);
+    t.is(normalizeObject(object, schema, 'Strict').error, error);
   });
 
 test('nulls go, and empty values go only where Kubernetes omits them', (t) => {
@@ -199,7 +199,7 @@ test('checking twice is checking once', (t) => {
   });
   fc.assert(
     fc.property(objects, (object) => {
-      const once = structureOf(object, pod, 'Strict');
+      const once = normalizeObject(object, pod, 'Strict');
       if (once.error) return;
       const twice = checked(once.object, pod);
       t.is(twice.object, once.object);

@@ -1,8 +1,8 @@
 import test from 'ava';
 import { BalancerPoolController } from '../../../../../actors/controllers/networking/balancer-pool-controller.js';
-import { EDGE_CONDITION, edgeSaid } from '../../../../../networking/proxy/node-edge-condition.js';
-import { balancerPoolOf, GATEWAY_BALANCER } from '../../../../../schemas/addresses/balancer-pool.js';
-import { NETWORK_CONDITION, networkSaid } from '../../../../../networking/services/node-network-condition.js';
+import { INGRESS_PROXY_CONDITION, toIngressProxyCondition } from '../../../../../networking/proxy/node-condition.js';
+import { parseBalancerPool, GATEWAY_BALANCER } from '../../../../../schemas/addresses/balancer-pool.js';
+import { NETWORK_CONDITION, toNetworkCondition } from '../../../../../networking/services/node-network-condition.js';
 import { Stage } from '../fakes.js';
 import { aService } from './reachable-pods.js';
 
@@ -14,13 +14,13 @@ const aNode = (name: string, ready = 'True') => ({
     addresses: [{ type: 'InternalIP', address: `192.0.2.${name.charCodeAt(0)}` }],
     conditions: [
       { type: 'Ready', status: ready },
-      { type: NETWORK_CONDITION, status: 'False', ...networkSaid([]) },
+      { type: NETWORK_CONDITION, status: 'False', ...toNetworkCondition([]) },
     ],
   },
 });
 
 test('each load balancer has an address of its own, for which one node answers at a time', async (t) => {
-  const pool = balancerPoolOf('192.0.2.200-192.0.2.201');
+  const pool = parseBalancerPool('192.0.2.200-192.0.2.201');
   if (typeof pool === 'string') return t.fail(pool);
   const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
   await stage.start(controller);
@@ -50,7 +50,7 @@ test('each load balancer has an address of its own, for which one node answers a
 });
 
 test('for the address of a Gateway answers an edge node, and one that serves where there is a choice', async (t) => {
-  const pool = balancerPoolOf('192.0.2.200');
+  const pool = parseBalancerPool('192.0.2.200');
   if (typeof pool === 'string') return t.fail(pool);
   const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
   await stage.start(controller);
@@ -61,7 +61,7 @@ test('for the address of a Gateway answers an edge node, and one that serves whe
   };
   const anEdge = (name: string, problem?: string) => {
     const { status, ...node } = aNode(name);
-    const said = problem ? [{ type: EDGE_CONDITION, ...edgeSaid({ problem }) }] : [];
+    const said = problem ? [{ type: INGRESS_PROXY_CONDITION, ...toIngressProxyCondition({ problem }) }] : [];
     const metadata = { name, labels: { 'troupe.dev/edge': '' } };
     return { ...node, metadata, status: { ...status, conditions: [...status.conditions, ...said] } };
   };
@@ -72,7 +72,7 @@ test('for the address of a Gateway answers an edge node, and one that serves whe
 });
 
 test('it stops assigning and announcing when another controller has replaced its address twice', async (t) => {
-  const pool = balancerPoolOf('192.0.2.200');
+  const pool = parseBalancerPool('192.0.2.200');
   if (typeof pool === 'string') return t.fail(pool);
   const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
   stage.store.put('nodes', aNode('a'));

@@ -2,8 +2,8 @@ import test from 'ava';
 import { GatewayController } from '../../../../../actors/controllers/networking/gateway-controller.js';
 import type { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { InvalidError } from '../../../../../schemas/errors.js';
-import { EDGE_CONDITION, edgeSaid } from '../../../../../networking/proxy/node-edge-condition.js';
-import { balancerPoolOf, type PoolSpan } from '../../../../../schemas/addresses/balancer-pool.js';
+import { INGRESS_PROXY_CONDITION, toIngressProxyCondition } from '../../../../../networking/proxy/node-condition.js';
+import { parseBalancerPool, type PoolSpan } from '../../../../../schemas/addresses/balancer-pool.js';
 import { Stage } from '../fakes.js';
 
 const GROUP = 'gateway.networking.k8s.io';
@@ -17,7 +17,7 @@ const aNode = (name: string, addresses: readonly string[], serves?: readonly str
     addresses: addresses.map((address) => ({ type: 'InternalIP', address })),
     conditions: [
       { type: 'Ready', status: 'True' },
-      ...(serves ? [{ type: EDGE_CONDITION, ...edgeSaid({ addresses: [...serves] }) }] : []),
+      ...(serves ? [{ type: INGRESS_PROXY_CONDITION, ...toIngressProxyCondition({ addresses: [...serves] }) }] : []),
     ],
   },
 });
@@ -170,7 +170,7 @@ test('routes of a type that is defined while the others are being opened hear of
   t.deepEqual(saidOf('tcproutes', 'db'), ['Accepted=True Accepted 3', 'ResolvedRefs=False BackendNotFound 3']);
 });
 
-const POOL = balancerPoolOf('192.0.2.200-192.0.2.201') as readonly PoolSpan[];
+const POOL = parseBalancerPool('192.0.2.200-192.0.2.201') as readonly PoolSpan[];
 
 /** Two Gateways that want the same clients, on a node that serves at this address. */
 async function rivalsAt(address: string, pool: readonly PoolSpan[]) {
@@ -246,7 +246,10 @@ test('a Gateway hears once which program has its port, and other Gateways hear n
   defined.isThere = true;
   const taken = [{ listener: 'tcp-22', place: '192.0.2.1:22', why: 'sshd (process 7) listens there, and keeps it' }];
   const node = aNode('a', []);
-  node.status.conditions.push({ type: EDGE_CONDITION, ...edgeSaid({ addresses: ['192.0.2.1'], taken }) });
+  node.status.conditions.push({
+    type: INGRESS_PROXY_CONDITION,
+    ...toIngressProxyCondition({ addresses: ['192.0.2.1'], taken }),
+  });
   stage.store.put('nodes', node);
   const listeners = [{ name: 'ssh', port: 22, protocol: 'TCP' }];
   stage.store.put(typeOf('gateways'), { ...aGateway('git'), spec: { gatewayClassName: 'troupe', listeners } });

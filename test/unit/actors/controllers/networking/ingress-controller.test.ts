@@ -1,12 +1,16 @@
 import test from 'ava';
 import { IngressController } from '../../../../../actors/controllers/networking/ingress-controller.js';
-import { EDGE_CONDITION, edgeSaid, type NodeEdge } from '../../../../../networking/proxy/node-edge-condition.js';
+import {
+  INGRESS_PROXY_CONDITION,
+  toIngressProxyCondition,
+  type NodeIngressProxy,
+} from '../../../../../networking/proxy/node-condition.js';
 import { Stage } from '../fakes.js';
 
 const INGRESSES = 'ingresses.networking.k8s.io';
 const CLASSES = 'ingressclasses.networking.k8s.io';
 
-const aNode = (name: string, edge?: NodeEdge, isReady = true) => ({
+const aNode = (name: string, edge?: NodeIngressProxy, isReady = true) => ({
   apiVersion: 'v1',
   kind: 'Node',
   metadata: { name },
@@ -14,7 +18,7 @@ const aNode = (name: string, edge?: NodeEdge, isReady = true) => ({
     addresses: [{ type: 'InternalIP', address: `192.0.2.${name}` }],
     conditions: [
       { type: 'Ready', status: isReady ? 'True' : 'Unknown' },
-      ...(edge ? [{ type: EDGE_CONDITION, ...edgeSaid(edge) }] : []),
+      ...(edge ? [{ type: INGRESS_PROXY_CONDITION, ...toIngressProxyCondition(edge) }] : []),
     ],
   },
 });
@@ -46,7 +50,7 @@ async function start(edge = 'on') {
   return { stage, run, put, statusOf, addresses };
 }
 
-const serving = (address: string): NodeEdge => ({ addresses: [address] });
+const serving = (address: string): NodeIngressProxy => ({ addresses: [address] });
 
 test('an Ingress of our class has the addresses of the nodes that serve, as they come and go', async (t) => {
   const { put, addresses } = await start();

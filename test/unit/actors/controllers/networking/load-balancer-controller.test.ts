@@ -2,7 +2,7 @@ import test from 'ava';
 import { BalancerReleaseController } from '../../../../../actors/controllers/networking/balancer-release-controller.js';
 import { ANNOUNCED } from '../../../../../schemas/addresses/balancer-pool.js';
 import { LoadBalancerController } from '../../../../../actors/controllers/networking/load-balancer-controller.js';
-import { networkSaid, NETWORK_CONDITION } from '../../../../../networking/services/node-network-condition.js';
+import { toNetworkCondition, NETWORK_CONDITION } from '../../../../../networking/services/node-network-condition.js';
 import { Stage } from '../fakes.js';
 import { aService } from './reachable-pods.js';
 
@@ -14,7 +14,7 @@ const aNode = (name: string, address: string, taken: readonly string[] = []) => 
     addresses: [{ type: 'InternalIP', address }],
     conditions: [
       { type: 'Ready', status: 'True' },
-      { type: NETWORK_CONDITION, status: 'False', ...networkSaid(taken) },
+      { type: NETWORK_CONDITION, status: 'False', ...toNetworkCondition(taken) },
     ],
   },
 });

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { NodeIpamController } from '../../../../../actors/controllers/nodes/node-ipam-controller.js';
-import { NETWORKS_ANNOTATION, type PodRanges, podRangesOf } from '../../../../../schemas/addresses/pod-ranges.js';
+import { NETWORKS_ANNOTATION, type PodRanges, parsePodRanges } from '../../../../../schemas/addresses/pod-ranges.js';
 import { Stage } from '../fakes.js';
 
 const aNode = (name: string, networks?: string, podCIDR?: string) => ({
@@ -23,7 +23,7 @@ const rangesAfter = async (ranges: PodRanges | undefined, ...nodes: ReturnType<t
   return { stage, found: found.map(({ podCIDR }) => podCIDR), specs: found };
 };
 
-const chosen = podRangesOf('10.1.0.0/22') as PodRanges;
+const chosen = parsePodRanges('10.1.0.0/22') as PodRanges;
 
 test('each node gets a range of its own, and keeps the one that it has', async (t) => {
   const { found, specs } = await rangesAfter(chosen, aNode('a'), aNode('b', undefined, '10.1.0.0/24'), aNode('c'));
@@ -40,7 +40,7 @@ test('without a range that the user chose only nodes that ask get one, and none 
 });
 
 test('an event says that no range is left, and the node is looked at again', async (t) => {
-  const { stage, found } = await rangesAfter(podRangesOf('10.1.0.0/24') as PodRanges, aNode('a'), aNode('b'));
+  const { stage, found } = await rangesAfter(parsePodRanges('10.1.0.0/24') as PodRanges, aNode('a'), aNode('b'));
   t.deepEqual(found, ['10.1.0.0/24', undefined]);
   t.deepEqual(
     stage.events.map(({ reason, message }) => [reason, message]),

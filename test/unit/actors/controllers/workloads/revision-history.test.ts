@@ -9,7 +9,7 @@ import {
 import { daemonSet } from '../../../../../schemas/kinds/apps/daemon-set.js';
 import { encodeCanonical } from '../../../../../schemas/meta/canonical.js';
 import type { ControllerRevision, KubeObject } from '../../../../../schemas/meta/object.js';
-import { structureOf } from '../../../../../schemas/openapi/structural.js';
+import { normalizeObject } from '../../../../../schemas/openapi/structural.js';
 
 /** As stored. */
 function aDaemonSet(image: string, more: object = {}, template: any = {}): any {
@@ -21,7 +21,7 @@ function aDaemonSet(image: string, more: object = {}, template: any = {}): any {
     metadata: { name: 'web', namespace: 'default', uid: 'u', annotations: { 'kubernetes.io/change-cause': 'me' } },
     spec: { selector: { matchLabels: { app: 'web' } }, template: { metadata, spec }, ...more },
   };
-  const stored = structuredClone(structureOf(object, daemonSet.schema, 'Ignore').object) as KubeObject;
+  const stored = structuredClone(normalizeObject(object, daemonSet.schema, 'Ignore').object) as KubeObject;
   daemonSet.applyDefaults(stored);
   return stored;
 }

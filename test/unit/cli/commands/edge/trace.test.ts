@@ -1,7 +1,7 @@
 import test from 'ava';
 import { edgeLines } from '../../../../../cli/commands/edge/edge-view.js';
 import { traceUrl } from '../../../../../cli/commands/edge/trace.js';
-import type { EdgeTold } from '../../../../../networking/proxy/edge-told.js';
+import type { IngressProxyStatus } from '../../../../../networking/proxy/ingress-proxy-status.js';
 import { aService, anIngress, edgeTable, theEnds } from '../../../../harness/edge-parts.js';
 
 const spec = `
@@ -18,7 +18,7 @@ const table = edgeTable({
   ends: [theEnds('shop/web', 2)],
 });
 
-const told: EdgeTold = {
+const told: IngressProxyStatus = {
   ...table,
   node: 'a',
   places: { 'http-80': ['127.0.0.1:8080'], 'tls-443': [] },

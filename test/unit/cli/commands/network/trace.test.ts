@@ -2,8 +2,8 @@ import test from 'ava';
 import { traceLines } from '../../../../../cli/commands/network/network-view.js';
 import { type Trace, traceConnection } from '../../../../../cli/commands/network/trace.js';
 import type { TraceFacts } from '../../../../../cli/commands/network/trace-facts.js';
-import type { Front } from '../../../../../networking/services/fronts.js';
-import type { NetworkTold, TriedEnd } from '../../../../../networking/services/network-told.js';
+import type { Frontend } from '../../../../../networking/services/frontends.js';
+import type { NetworkStatus, ProbedEndpoint } from '../../../../../networking/services/network-status.js';
 
 const aPod = (name: string, ip: string, { labels = { app: 'web' }, isReady = true, ports = [] as object[] } = {}) => ({
   metadata: { name, namespace: 'shop', labels },
@@ -27,7 +27,7 @@ const service = {
 };
 
 const slice = { endpoints: [{ addresses: ['10.200.0.2'], conditions: { ready: true } }], ports: [{ port: 8_080 }] };
-const front: Front = {
+const front: Frontend = {
   kind: 'clusterIP',
   address: '10.96.0.5',
   protocol: 'TCP',
@@ -36,7 +36,7 @@ const front: Front = {
   whenEmpty: 'refuse',
 };
 
-const told = (one: Front | undefined, outcome: TriedEnd['outcome'] = 'answers'): Partial<NetworkTold> => ({
+const told = (one: Frontend | undefined, outcome: ProbedEndpoint['outcome'] = 'answers'): Partial<NetworkStatus> => ({
   pods: '10.200.0.0/22',
   fronts: one ? [{ service: 'shop/web', front: one }] : [],
   tried: (one?.ends ?? []).map((end) => ({ ...end, outcome })),

@@ -1,7 +1,7 @@
 /** The commands of each change are obeyed by a model of nftables' maps, which refuses what the kernel refuses; it must lead where the front says. */
 import test from 'ava';
 import { LoadedFronts } from '../../../../../node-agent/network/services/loaded-fronts.js';
-import type { Front } from '../../../../../networking/services/fronts.js';
+import type { Frontend } from '../../../../../networking/services/frontends.js';
 import { withIpv6 } from '../../../../harness/service-model/with-ipv6.js';
 import { SeededRandom } from '../../../../simulation/world/seeded-random.js';
 
@@ -47,7 +47,7 @@ class Maps {
 }
 
 const end = (number: number) => ({ address: `10.200.0.${number}`, port: 80 });
-const front = (number: number, ends: readonly number[], affinitySeconds?: number): Front => ({
+const front = (number: number, ends: readonly number[], affinitySeconds?: number): Frontend => ({
   kind: 'clusterIP',
   address: `10.96.0.${number}`,
   protocol: 'TCP',

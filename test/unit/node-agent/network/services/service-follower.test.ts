@@ -13,7 +13,7 @@ import {
   serviceFeed,
 } from '../../../../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../../../../schemas/messages/zone-feed.js';
-import type { Front } from '../../../../../networking/services/fronts.js';
+import type { Frontend } from '../../../../../networking/services/frontends.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 
 const web: ServiceItem = {
@@ -37,7 +37,7 @@ function startFollower() {
   const told: string[] = [];
   const fronts = new Map<string, readonly string[]>();
   let isBroken = false;
-  const take = (list: readonly Front[]) => {
+  const take = (list: readonly Frontend[]) => {
     if (isBroken) throw new Error('no');
     for (const { address, ends: to } of list)
       fronts.set(
@@ -74,7 +74,8 @@ function startFollower() {
   const udp: string[] = [];
   const flows = {
     stop() {},
-    end: (list: readonly Front[]) => void udp.push(...list.map(({ address, ends: to }) => `${address} ${to.length}`)),
+    end: (list: readonly Frontend[]) =>
+      void udp.push(...list.map(({ address, ends: to }) => `${address} ${to.length}`)),
   };
   const clock = new ManualClock();
   const place = { node: 'a', addresses: ['192.0.2.1'] };

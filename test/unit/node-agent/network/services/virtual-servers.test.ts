@@ -8,7 +8,7 @@ import {
   serversIn,
   type VirtualServer,
 } from '../../../../../node-agent/network/services/ipvs/virtual-servers.js';
-import type { Front } from '../../../../../networking/services/fronts.js';
+import type { Frontend } from '../../../../../networking/services/frontends.js';
 
 const table = `IP Virtual Server version 1.2.1 (size=4096)
 Prot LocalAddress:Port Scheduler Flags
@@ -43,7 +43,7 @@ class Kernel {
   }
 }
 
-const front = (ends: readonly number[], more: Partial<Front> = {}): Front => ({
+const front = (ends: readonly number[], more: Partial<Frontend> = {}): Frontend => ({
   kind: 'clusterIP',
   address: '10.96.0.5',
   protocol: 'TCP',
@@ -54,11 +54,11 @@ const front = (ends: readonly number[], more: Partial<Front> = {}): Front => ({
 });
 const name = serverName(front([]));
 
-const linesFor = (wanted: Front, there: VirtualServer | undefined) =>
+const linesFor = (wanted: Frontend, there: VirtualServer | undefined) =>
   linesBetween(serverName(wanted), there, serverAfter(wanted, there));
 
 /** End → weight. */
-function after(kernel: Kernel, wanted: Front): Record<string, number> | undefined {
+function after(kernel: Kernel, wanted: Frontend): Record<string, number> | undefined {
   const server = serverName(wanted);
   kernel.obey(linesFor(wanted, kernel.servers.get(server)));
   const ends = kernel.servers.get(server)?.ends;

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Pattern, whyNoPattern } from '../../../../../schemas/cel/regex/pattern.js';
+import { Pattern, findPatternError } from '../../../../../schemas/cel/regex/pattern.js';
 import { Meter } from '../../../../../schemas/cel/values/meter.js';
 import { fc } from '../../../../harness/fast-check.js';
 
@@ -90,6 +90,6 @@ test("what RE2 refuses is refused in Go's words", (t) => {
     'a\\': 'trailing backslash at end of expression: ``',
   };
   for (const [pattern, detail] of Object.entries(cases))
-    t.is(whyNoPattern(pattern), `error parsing regexp: ${detail}`, pattern);
-  t.regex(whyNoPattern('('.repeat(2000)) ?? '', /expression nests too deeply/);
+    t.is(findPatternError(pattern), `error parsing regexp: ${detail}`, pattern);
+  t.regex(findPatternError('('.repeat(2000)) ?? '', /expression nests too deeply/);
 });

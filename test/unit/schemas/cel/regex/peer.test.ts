@@ -1,6 +1,6 @@
 import test from 'ava';
 import { RE2JS } from 're2js';
-import { Pattern, whyNoPattern } from '../../../../../schemas/cel/regex/pattern.js';
+import { Pattern, findPatternError } from '../../../../../schemas/cel/regex/pattern.js';
 import { picksFor } from '../../../../oracle/kubernetes/mechanism.js';
 import { somePattern, someTexts } from '../../../../oracle/kubernetes/questions/patterns.js';
 
@@ -23,7 +23,7 @@ test('a pattern is taken, and matches, where another translation of RE2 takes an
     const pattern = somePattern(pick);
     if (onlyGo.test(pattern)) continue;
     const theirs = peer(pattern);
-    const why = whyNoPattern(pattern);
+    const why = findPatternError(pattern);
     if ((why === undefined) !== (theirs !== undefined)) different.push(`${JSON.stringify(pattern)}: ${why ?? 'taken'}`);
     else if (theirs)
       for (const text of someTexts(pick))

@@ -1,9 +1,9 @@
 import test from 'ava';
-import type { EdgePlan } from '../../../../networking/proxy/edge-plan.js';
-import type { EdgeServerName, EdgeTls } from '../../../../networking/proxy/edge-table.js';
-import { mergedPlan } from '../../../../networking/proxy/merged-plan.js';
+import type { RoutingPlan } from '../../../../networking/proxy/routing-plan.js';
+import type { ServerName, TlsService } from '../../../../networking/proxy/routing-table.js';
+import { mergePlans } from '../../../../networking/proxy/merge-plans.js';
 
-const planWith = (serves: Partial<EdgeTls>): EdgePlan => ({
+const planWith = (serves: Partial<TlsService>): RoutingPlan => ({
   listeners: [
     { id: 'tls-443', port: 443, serves: { protocol: 'TLS', names: [], hosts: [], otherNames: 'refuse', ...serves } },
   ],
@@ -15,29 +15,29 @@ const planWith = (serves: Partial<EdgeTls>): EdgePlan => ({
 const hostsOf = (...names: string[]) => names.map((name) => ({ name, rules: [] }));
 
 /** `NAME MODE CERTIFICATES` of all server names. */
-function namesOf(ofGateway: readonly EdgeServerName[], ofIngresses: Partial<EdgeTls>): string[] {
-  const [listener] = mergedPlan(planWith({ names: ofGateway }), planWith(ofIngresses)).listeners;
+function namesOf(ofGateway: readonly ServerName[], ofIngresses: Partial<TlsService>): string[] {
+  const [listener] = mergePlans(planWith({ names: ofGateway }), planWith(ofIngresses)).listeners;
   if (listener?.serves.protocol !== 'TLS') return [];
   return listener.serves.names.map(({ name, mode, certificates = [] }) => [name, mode, ...certificates].join(' '));
 }
 
 test('a Gateway that passes on TLS for any name leaves hosts of Ingresses alone, with and without a certificate', (t) => {
-  const any: EdgeServerName = { name: '', mode: 'passthrough', targets: [] };
+  const any: ServerName = { name: '', mode: 'passthrough', targets: [] };
   const hosts = hostsOf('', 'a.example', 'b.example', 'c.other');
-  const own: EdgeServerName = { name: 'a.example', mode: 'http', certificates: ['a'] };
+  const own: ServerName = { name: 'a.example', mode: 'http', certificates: ['a'] };
   t.deepEqual(namesOf([any], { hosts, names: [own] }), [
     ' passthrough',
     'a.example http a',
     'b.example http',
     'c.other http',
   ]);
-  const wide: EdgeServerName = { name: '*.example', labels: 'one', mode: 'http', certificates: ['wide'] };
+  const wide: ServerName = { name: '*.example', labels: 'one', mode: 'http', certificates: ['wide'] };
   t.true(namesOf([any], { hosts, names: [wide] }).includes('b.example http wide'));
 });
 
 test('a host that a Gateway names is its own, and where it ends TLS itself no name is added', (t) => {
-  const named: EdgeServerName = { name: 'a.example', mode: 'passthrough', targets: [] };
-  const wide: EdgeServerName = { name: '*.example', labels: 'any', mode: 'http', certificates: ['wide'] };
+  const named: ServerName = { name: 'a.example', mode: 'passthrough', targets: [] };
+  const wide: ServerName = { name: '*.example', labels: 'any', mode: 'http', certificates: ['wide'] };
   const hosts = hostsOf('a.example', 'b.example');
   t.deepEqual(namesOf([named, wide], { hosts }), ['a.example passthrough', '*.example http wide']);
 });

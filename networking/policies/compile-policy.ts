@@ -15,7 +15,7 @@ type Port = NonNullable<NonNullable<Spec['ingress']>[number]['ports']>[number];
 type Peer = NonNullable<NonNullable<Spec['ingress']>[number]['from']>[number];
 
 /** A connection must satisfy every field that is present. */
-export interface Passage {
+export interface AllowRule {
   /** The peer is in this pod set. */
   readonly pods?: string;
   /** The peer is in one of these address ranges. */
@@ -26,17 +26,17 @@ export interface Passage {
   readonly ends?: string;
 }
 
-export interface PolicyPassages {
+export interface CompiledPolicy {
   readonly namespace: string;
   readonly selector: LabelSelector;
   /** Absent if the policy does not restrict ingress. An empty list denies all. */
-  readonly in?: readonly Passage[];
-  readonly out?: readonly Passage[];
+  readonly in?: readonly AllowRule[];
+  readonly out?: readonly AllowRule[];
   /** Keyed by the names that the allow rules use. */
   readonly sets: ReadonlyMap<string, PodSet>;
 }
 
-export function passagesOf({ metadata, spec }: NetworkPolicy): PolicyPassages {
+export function compilePolicy({ metadata, spec }: NetworkPolicy): CompiledPolicy {
   const { podSelector = {}, ingress = [], egress = [], policyTypes } = spec ?? {};
   const namespace = metadata.namespace ?? '';
   const selector = podSelector as LabelSelector;
@@ -49,8 +49,8 @@ export function passagesOf({ metadata, spec }: NetworkPolicy): PolicyPassages {
   };
   const selected = { namespace, pods: selector };
   const comingIn = () =>
-    ingress.flatMap(({ from, ports }) => inward(peersOf(from, namespace), ports, selected, nameOf));
-  const goingOut = () => egress.flatMap(({ to, ports }) => outward(peersOf(to, namespace), ports, nameOf));
+    ingress.flatMap(({ from, ports }) => ingressRules(peersOf(from, namespace), ports, selected, nameOf));
+  const goingOut = () => egress.flatMap(({ to, ports }) => egressRules(peersOf(to, namespace), ports, nameOf));
   return {
     namespace,
     selector,
@@ -77,25 +77,25 @@ const podsOf = ({ podSelector, namespaceSelector }: Peer, namespace: string): Po
 });
 
 /** For ingress, a named port is resolved on the selected pods. */
-const inward = (sides: readonly Side[], ports: readonly Port[] | undefined, selected: PodSet, nameOf: NameOf) =>
+const ingressRules = (sides: readonly Side[], ports: readonly Port[] | undefined, selected: PodSet, nameOf: NameOf) =>
   sides.flatMap((side) =>
-    portsOf(ports).map((port): Passage => {
-      if (!port || 'ranges' in port) return { ...passageOf(side, nameOf), ...(port && { ports: port }) };
-      return { ...passageOf(side, nameOf), ends: nameOf({ ...selected, port }) };
+    portsOf(ports).map((port): AllowRule => {
+      if (!port || 'ranges' in port) return { ...peerRuleOf(side, nameOf), ...(port && { ports: port }) };
+      return { ...peerRuleOf(side, nameOf), ends: nameOf({ ...selected, port }) };
     }),
   );
 
 /** For egress, a named port is resolved on each peer, so it can only match pods. */
-const outward = (sides: readonly Side[], ports: readonly Port[] | undefined, nameOf: NameOf) =>
+const egressRules = (sides: readonly Side[], ports: readonly Port[] | undefined, nameOf: NameOf) =>
   sides.flatMap((side) =>
-    portsOf(ports).map((port): Passage => {
-      if (!port || 'ranges' in port) return { ...passageOf(side, nameOf), ...(port && { ports: port }) };
+    portsOf(ports).map((port): AllowRule => {
+      if (!port || 'ranges' in port) return { ...peerRuleOf(side, nameOf), ...(port && { ports: port }) };
       if (side !== 'anybody' && 'set' in side) return { ends: nameOf({ ...side.set, port }) };
-      return { ...passageOf(side, nameOf), ends: nameOf({ port }) };
+      return { ...peerRuleOf(side, nameOf), ends: nameOf({ port }) };
     }),
   );
 
-function passageOf(side: Side, nameOf: NameOf): Passage {
+function peerRuleOf(side: Side, nameOf: NameOf): AllowRule {
   if (side === 'anybody') return {};
   return 'set' in side ? { pods: nameOf(side.set) } : { ranges: side.ranges };
 }
@@ -105,7 +105,7 @@ type NamedPort = NonNullable<PodSet['port']>;
 /** Groups numeric ports by protocol. Undefined stands for any port. */
 function portsOf(
   ports: readonly Port[] | undefined,
-): readonly (NonNullable<Passage['ports']> | NamedPort | undefined)[] {
+): readonly (NonNullable<AllowRule['ports']> | NamedPort | undefined)[] {
   if (!ports?.length) return [undefined];
   const named = ports.flatMap(({ port, protocol = 'TCP' }) =>
     typeof port === 'string' ? [{ name: port, protocol: protocol as Protocol }] : [],

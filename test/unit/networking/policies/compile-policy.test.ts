@@ -1,7 +1,7 @@
 /** What a policy lets pass, as data for a machine's rules. */
 import test from 'ava';
 import { rangesOf } from '../../../../networking/policies/address-ranges.js';
-import { type NetworkPolicy, passagesOf } from '../../../../networking/policies/passages.js';
+import { type NetworkPolicy, compilePolicy } from '../../../../networking/policies/compile-policy.js';
 
 type Spec = NonNullable<NetworkPolicy['spec']>;
 
@@ -13,7 +13,7 @@ const compiled = (spec: Omit<Spec, 'podSelector'>) => {
     metadata,
     spec: { podSelector: {}, ...spec },
   };
-  const { in: into, out, sets } = passagesOf(policy as NetworkPolicy);
+  const { in: into, out, sets } = compilePolicy(policy as NetworkPolicy);
   // Names of sets are made from what is in them.
   const names = [...sets].map(([name, set]) => [name, JSON.stringify(set)] as const);
   const readable = names.reduce(

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { EndpointItem, EndpointSliceItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
-import { frontsOf } from '../../../../networking/services/fronts.js';
+import { frontendsOf } from '../../../../networking/services/frontends.js';
 
 const place = { node: 'a', zone: 'z1', addresses: ['192.0.2.1'] };
 const port = { name: '', protocol: 'TCP', port: 80 } as const;
@@ -34,12 +34,12 @@ const here: State = { node: 'a' };
 
 test('the API is reached where this node has it, whatever its endpoints are', (t) => {
   const api = { host: '10.96.0.5', port: 80, end: { address: '10.200.0.1', port: 6_443 } };
-  const [front] = frontsOf(plain, [ends({})], { ...place, api });
+  const [front] = frontendsOf(plain, [ends({})], { ...place, api });
   t.deepEqual(front?.ends, [api.end]);
   const spare = { ...api, isSpare: true };
-  t.deepEqual(frontsOf(plain, [], { ...place, api: spare })[0]?.ends, [api.end]);
-  t.notDeepEqual(frontsOf(plain, [ends({})], { ...place, api: spare })[0]?.ends, [api.end], 'an endpoint is nearer');
-  const [other] = frontsOf({ ...plain, clusterIPs: ['10.96.0.6'] }, [ends({})], { ...place, api });
+  t.deepEqual(frontendsOf(plain, [], { ...place, api: spare })[0]?.ends, [api.end]);
+  t.notDeepEqual(frontendsOf(plain, [ends({})], { ...place, api: spare })[0]?.ends, [api.end], 'an endpoint is nearer');
+  const [other] = frontendsOf({ ...plain, clusterIPs: ['10.96.0.6'] }, [ends({})], { ...place, api });
   t.deepEqual(other?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
 
@@ -119,7 +119,7 @@ const numbersOf = (list: readonly { readonly address: string }[] = []) =>
 
 for (const { title, service, states, leadsTo, fromInside } of cases)
   test(title, (t) => {
-    const [front, ...others] = frontsOf(service, [ends(...states)], place);
+    const [front, ...others] = frontendsOf(service, [ends(...states)], place);
     t.is(others.length, 0);
     const found = front!.ends.length > 0 ? numbersOf(front!.ends) : front!.whenEmpty;
     t.deepEqual(found, leadsTo);
@@ -138,7 +138,7 @@ test('each port leads to the ends of its own name, and what has no number leads 
       { name: 'admin', protocol: 'TCP' as const },
     ],
   };
-  const fronts = frontsOf({ ...plain, ports: [http, admin] }, [slice], place);
+  const fronts = frontendsOf({ ...plain, ports: [http, admin] }, [slice], place);
   t.deepEqual(
     fronts.map(({ port: number, ends: list }) => [number, list]),
     [
@@ -150,7 +150,7 @@ test('each port leads to the ends of its own name, and what has no number leads 
 
 test('a Service of both families leads to the ends of each, and one end counts once though two slices have it', (t) => {
   const six: EndpointSliceItem = { ...ends({ addresses: ['fd00::1'] }), family: 'IPv6' };
-  const fronts = frontsOf({ ...plain, clusterIPs: ['10.96.0.5', 'fd96::5'] }, [ends({}), ends({}), six], place);
+  const fronts = frontendsOf({ ...plain, clusterIPs: ['10.96.0.5', 'fd96::5'] }, [ends({}), ends({}), six], place);
   t.deepEqual(
     fronts.map(({ ends: list }) => list.map(({ address }) => address)),
     [['10.1.0.1'], ['fd00::1']],
@@ -160,13 +160,13 @@ test('a Service of both families leads to the ends of each, and one end counts o
 test('a client stays for the seconds that the Service says, on its node port too', (t) => {
   const service = { ...onNode, clusterIPs: ['10.96.0.5'], affinitySeconds: 60 };
   t.deepEqual(
-    frontsOf(service, [], place).map(({ affinitySeconds }) => affinitySeconds),
+    frontendsOf(service, [], place).map(({ affinitySeconds }) => affinitySeconds),
     [60, 60],
   );
 });
 
 test("an end on a loopback is not led to, since it would be the client's own", (t) => {
-  t.deepEqual(frontsOf(plain, [ends({ addresses: ['127.0.0.1'] })], place)[0]?.ends, []);
+  t.deepEqual(frontendsOf(plain, [ends({ addresses: ['127.0.0.1'] })], place)[0]?.ends, []);
 });
 
 const balanced: ServiceItem = { ...plain, clusterIPs: [], type: 'LoadBalancer', nodeIPs: ['192.0.2.1', '192.0.2.2'] };
@@ -174,7 +174,7 @@ const balanced: ServiceItem = { ...plain, clusterIPs: [], type: 'LoadBalancer', 
 test("the cluster's DNS is the node's own until pods take its place, and again when they are gone", (t) => {
   const own = { ...ends({}), ends: [{ addresses: ['10.96.0.5'], ready: true }] };
   const ledTo = (...states: readonly State[]) => {
-    const [front] = frontsOf(plain, [own, ends(...states)], place);
+    const [front] = frontendsOf(plain, [own, ends(...states)], place);
     return front?.ends.map(({ address }) => address);
   };
   t.deepEqual(ledTo(), ['10.96.0.5']);
@@ -185,7 +185,7 @@ test("the cluster's DNS is the node's own until pods take its place, and again w
 test('a node without a DNS of its own leads to the pods that serve it, and refuses while there are none', (t) => {
   const own = { ...ends({}), ends: [{ addresses: ['10.96.0.5'], ready: true }] };
   const ledTo = (...states: readonly State[]) => {
-    const [front] = frontsOf(plain, [own, ends(...states)], { ...place, isDnsExternal: true });
+    const [front] = frontendsOf(plain, [own, ends(...states)], { ...place, isDnsExternal: true });
     return [front?.ends.map(({ address }) => address), front?.whenEmpty];
   };
   t.deepEqual(ledTo(unready), [[], 'refuse']);
@@ -193,7 +193,7 @@ test('a node without a DNS of its own leads to the pods that serve it, and refus
 });
 
 test("a load balancer is served at this node's own address, and others' are left to them", (t) => {
-  const fronts = frontsOf({ ...balanced, balancerIPs: ['198.51.100.7'] }, [ends({})], place);
+  const fronts = frontendsOf({ ...balanced, balancerIPs: ['198.51.100.7'] }, [ends({})], place);
   t.deepEqual(
     fronts.map(({ kind, address, port: number }) => [kind, address, number]),
     [
@@ -205,7 +205,7 @@ test("a load balancer is served at this node's own address, and others' are left
 
 test('a program of the machine keeps its port, whoever wants it', (t) => {
   const service = { ...balanced, externalIPs: ['192.0.2.1', '198.51.100.7'] };
-  const fronts = frontsOf(service, [], { ...place, listening: new Set(['80/TCP']) });
+  const fronts = frontendsOf(service, [], { ...place, listening: new Set(['80/TCP']) });
   t.deepEqual(
     fronts.map(({ kind, address }) => [kind, address]),
     [['externalIP', '198.51.100.7']],
@@ -214,7 +214,7 @@ test('a program of the machine keeps its port, whoever wants it', (t) => {
 
 test('source ranges are for the load balancer alone, each for addresses of its family', (t) => {
   const sourcesOf = (...sourceRanges: string[]) =>
-    frontsOf({ ...balanced, clusterIPs: ['10.96.0.5'], sourceRanges }, [], place).map(({ sources }) => sources);
+    frontendsOf({ ...balanced, clusterIPs: ['10.96.0.5'], sourceRanges }, [], place).map(({ sources }) => sources);
   t.deepEqual(sourcesOf('10.0.0.0/8', 'fd00::/8', ' 192.168.0.0/16'), [undefined, ['10.0.0.0/8', '192.168.0.0/16']]);
   t.deepEqual(sourcesOf('fd00::/8'), [undefined, undefined]);
   t.deepEqual(sourcesOf('10.0.0.0/8', '0.0.0.0/0'), [undefined, undefined]);
@@ -226,5 +226,5 @@ test('a pod that got the address of one that ends is led to, in whatever order t
     [old, next],
     [next, old],
   ])
-    t.deepEqual(frontsOf(plain, slices, place)[0]?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
+    t.deepEqual(frontendsOf(plain, slices, place)[0]?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });

@@ -5,7 +5,7 @@
 import type { Node } from '../../schemas/meta/object.js';
 
 /** A port, used only by Gateways, that the node could not bind. */
-export interface TakenListener {
+export interface UnavailableListener {
   /** The listener's id in the routing table. */
   readonly listener: string;
   readonly place: string;
@@ -13,28 +13,28 @@ export interface TakenListener {
 }
 
 /** Either the addresses at which clients reach the proxy, or the reason why it is not serving. */
-export type NodeEdge = ({ readonly addresses: readonly string[] } | { readonly problem: string }) & {
-  readonly taken?: readonly TakenListener[];
+export type NodeIngressProxy = ({ readonly addresses: readonly string[] } | { readonly problem: string }) & {
+  readonly taken?: readonly UnavailableListener[];
 };
 
-export const EDGE_CONDITION = 'EdgeReady';
+export const INGRESS_PROXY_CONDITION = 'EdgeReady';
 // Released versions parse the condition's message, so its wording must not change.
 const SERVED = 'HTTP from outside is served at ';
 const ADDRESSES_MAX = 10;
 const TAKEN = '; listener ';
 const TAKEN_MAX = 20;
 
-export interface NodeEdgeSaid {
+export interface IngressProxyCondition {
   readonly status: 'True' | 'False';
   readonly reason: string;
   readonly message: string;
 }
 
-export function edgeSaid(edge: NodeEdge): NodeEdgeSaid {
-  const taken = (edge.taken ?? []).slice(0, TAKEN_MAX);
+export function toIngressProxyCondition(proxy: NodeIngressProxy): IngressProxyCondition {
+  const taken = (proxy.taken ?? []).slice(0, TAKEN_MAX);
   const rest = taken.map(({ listener, place, why }) => `${TAKEN}${listener} is not at ${place}: ${why}`).join('');
-  if ('problem' in edge) return { status: 'False', reason: 'EdgeUnserved', message: edge.problem + rest };
-  const addresses = edge.addresses.slice(0, ADDRESSES_MAX).join(', ');
+  if ('problem' in proxy) return { status: 'False', reason: 'EdgeUnserved', message: proxy.problem + rest };
+  const addresses = proxy.addresses.slice(0, ADDRESSES_MAX).join(', ');
   return { status: 'True', reason: 'EdgeServes', message: SERVED + addresses + rest };
 }
 
@@ -42,16 +42,16 @@ export function edgeSaid(edge: NodeEdge): NodeEdgeSaid {
  * The inverse of `toIngressProxyCondition`. Returns undefined if the node has no such condition, as when its agent has
  * just started.
  */
-export function edgeOf({ status }: Node): NodeEdge | undefined {
-  const said = status?.conditions?.find(({ type }) => type === EDGE_CONDITION);
-  if (!said) return undefined;
-  const [first = '', ...clauses] = (said.message ?? '').split(TAKEN);
+export function ingressProxyOf({ status }: Node): NodeIngressProxy | undefined {
+  const condition = status?.conditions?.find(({ type }) => type === INGRESS_PROXY_CONDITION);
+  if (!condition) return undefined;
+  const [first = '', ...clauses] = (condition.message ?? '').split(TAKEN);
   const rest = clauses.length > 0 && { taken: clauses.flatMap(takenIn) };
-  if (said.status !== 'True') return { problem: first, ...rest };
+  if (condition.status !== 'True') return { problem: first, ...rest };
   return { addresses: first.slice(SERVED.length).split(', ').filter(Boolean), ...rest };
 }
 
-function takenIn(clause: string): TakenListener[] {
+function takenIn(clause: string): UnavailableListener[] {
   const [, listener, place, why] = /^(\S+) is not at (\S+): (.+)$/.exec(clause) ?? [];
   return listener && place && why ? [{ listener, place, why }] : [];
 }

@@ -2,7 +2,7 @@
 import type { IngressItem } from '../../schemas/messages/ingress-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 
-export function mentionedSecrets(key: ObjectKey, { tls = [], annotations }: IngressItem): ObjectKey[] {
+export function referencedSecrets(key: ObjectKey, { tls = [], annotations }: IngressItem): ObjectKey[] {
   const namespace = key.slice(0, key.indexOf('/'));
   const annotated = ['auth-secret', 'auth-tls-secret'].map((name) => annotations?.[name]?.trim().split('/').at(-1));
   const names = [...tls.map(({ secretName }) => secretName), ...annotated];

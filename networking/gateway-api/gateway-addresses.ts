@@ -8,9 +8,9 @@
  */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { GatewayItem, GatewayListener } from '../../schemas/messages/gateway-objects.js';
-import { takersOf } from '../proxy/hostnames.js';
+import { matchingPatterns } from '../proxy/hostnames.js';
 
-export interface GatewayPlace {
+export interface AddressAssignment {
   /** Absent: the nodes' own addresses. */
   readonly address?: string;
   /** The requested address, if it belongs to a node. */
@@ -25,7 +25,7 @@ export interface GatewayPlace {
 }
 
 /** Listeners with the same wire protocol can share a port. */
-export const wireOf = (protocol: string): string => (protocol === 'HTTPS' ? 'TLS' : protocol);
+export const wireProtocolOf = (protocol: string): string => (protocol === 'HTTPS' ? 'TLS' : protocol);
 
 interface Claim {
   readonly gateway: ObjectKey;
@@ -44,13 +44,13 @@ interface TakenPort {
 type Clash = (taken: TakenPort, claim: Claim) => boolean;
 
 const cannotShare: Clash = ({ wire, byHostname }, { hostname, listener }) =>
-  wire !== wireOf(listener.protocol) || byHostname.has(hostname);
+  wire !== wireProtocolOf(listener.protocol) || byHostname.has(hostname);
 const wantSameClients: Clash = (taken, claim) =>
   cannotShare(taken, claim) ||
   taken.takers.has(claim.hostname) ||
-  takersOf(claim.hostname).some((name) => taken.byHostname.has(name));
+  matchingPatterns(claim.hostname).some((name) => taken.byHostname.has(name));
 
-const OF_NODES = '';
+const NODE_ADDRESSES = '';
 /** The wire protocols of the node ports that all Ingresses share. */
 const wiresOfIngresses: Readonly<Record<number, string>> = { 80: 'HTTP', 443: 'TLS' };
 const SPARES_MAX = 253;
@@ -58,21 +58,21 @@ const SPARES_MAX = 253;
 const LOOPBACK = '127.0.0.1';
 
 /** A cluster that is reachable only from its own machine can use all of 127.0.0.0/8. */
-export const hasSpares = (own: readonly string[]): boolean => own.includes(LOOPBACK);
+export const hasSpareAddresses = (own: readonly string[]): boolean => own.includes(LOOPBACK);
 
 /** The spare addresses that Gateways can have to themselves. */
 const sparesBeside = (own: readonly string[]): readonly string[] =>
-  hasSpares(own) ? Array.from({ length: SPARES_MAX }, (_, i) => `127.0.0.${i + 2}`) : [];
+  hasSpareAddresses(own) ? Array.from({ length: SPARES_MAX }, (_, i) => `127.0.0.${i + 2}`) : [];
 
 /** The node address that corresponds to a Gateway's address. */
-export const homeOf = (address: string): string => (address.startsWith('127.') ? LOOPBACK : address);
+export const nodeAddressOf = (address: string): string => (address.startsWith('127.') ? LOOPBACK : address);
 
-export class GatewayPlaces {
+export class GatewayAddressAllocator {
   /** The keys are `address port`. */
   readonly #taken = new Map<string, TakenPort>();
   readonly #spares: ReadonlySet<string>;
   /** Spare addresses, by the Gateway that already has or requests them. */
-  readonly #kept = new Map<ObjectKey, string>();
+  readonly #reserved = new Map<ObjectKey, string>();
   /** Unassigned spare addresses. */
   readonly #free: readonly string[];
 
@@ -87,13 +87,13 @@ export class GatewayPlaces {
     this.#spares = new Set(sparesBeside(own));
     const free = new Set(this.#spares);
     for (const [key, { addresses = [], wanted }] of gateways) {
-      const [address = ''] = [...valuesOf(wanted), ...addresses];
-      if (free.delete(address)) this.#kept.set(key, address);
+      const [address = ''] = [...requestedAddresses(wanted), ...addresses];
+      if (free.delete(address)) this.#reserved.set(key, address);
     }
     this.#free = [...free];
   }
 
-  take(gateway: ObjectKey, { wanted, parameters }: GatewayItem, claims: readonly Claim[]): GatewayPlace {
+  assign(gateway: ObjectKey, { wanted, parameters }: GatewayItem, claims: readonly Claim[]): AddressAssignment {
     if (parameters !== undefined)
       return {
         misplaced: {
@@ -101,35 +101,38 @@ export class GatewayPlaces {
           message: `parameters of kind ${parameters} are not supported; remove spec.infrastructure.parametersRef`,
         },
       };
-    const flaw = this.#flawOf(gateway, wanted);
+    const flaw = this.#validateRequest(gateway, wanted);
     if (flaw) return { misplaced: flaw };
-    const [asked] = valuesOf(wanted);
-    const all = asked === undefined ? this.#candidatesOf(gateway) : [this.own.includes(asked) ? OF_NODES : asked];
-    const strange = claims.find(isStrangeToIngresses)?.listener;
-    const candidates = strange ? all.filter((one) => one !== OF_NODES) : all;
-    if (strange && candidates.length === 0) return { misplaced: strangeFlaw(strange) };
+    const [asked] = requestedAddresses(wanted);
+    const all = asked === undefined ? this.#candidatesOf(gateway) : [this.own.includes(asked) ? NODE_ADDRESSES : asked];
+    const unsupported = claims.find(conflictsWithIngresses)?.listener;
+    const candidates = unsupported ? all.filter((one) => one !== NODE_ADDRESSES) : all;
+    if (unsupported && candidates.length === 0) return { misplaced: ingressPortConflict(unsupported) };
     const freeOf = (clash: Clash) => candidates.find((one) => !this.#holderOf(one, claims, clash));
     const found = freeOf(wantSameClients) ?? freeOf(cannotShare);
     if (found === undefined) return { holder: this.#holderOf(candidates[0]!, claims, cannotShare)! };
-    for (const claim of claims) this.#note(found, claim);
-    return found === OF_NODES ? { ...(asked && { asked }) } : { address: found };
+    for (const claim of claims) this.#recordClaim(found, claim);
+    return found === NODE_ADDRESSES ? { ...(asked && { asked }) } : { address: found };
   }
 
   #candidatesOf(gateway: ObjectKey): readonly string[] {
     const leased = this.leaseOf(gateway);
     if (leased !== undefined) return [leased];
-    const kept = this.#kept.get(gateway);
-    return [...(kept ? [kept] : []), OF_NODES, ...this.#free];
+    const kept = this.#reserved.get(gateway);
+    return [...(kept ? [kept] : []), NODE_ADDRESSES, ...this.#free];
   }
 
-  #flawOf(gateway: ObjectKey, wanted: GatewayItem['wanted'] = []): GatewayPlace['misplaced'] {
-    const strange = wanted.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
-    if (strange)
-      return { reason: 'UnsupportedAddress', message: `address type ${strange.type} is not supported; use IPAddress` };
-    const values = valuesOf(wanted);
+  #validateRequest(gateway: ObjectKey, wanted: GatewayItem['wanted'] = []): AddressAssignment['misplaced'] {
+    const unsupported = wanted.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
+    if (unsupported)
+      return {
+        reason: 'UnsupportedAddress',
+        message: `address type ${unsupported.type} is not supported; use IPAddress`,
+      };
+    const values = requestedAddresses(wanted);
     const leased = this.leaseOf(gateway);
-    const away = values.find((value) => value !== leased && !this.own.includes(value) && !this.#spares.has(value));
-    if (away) return { reason: 'AddressNotUsable', message: `${away} is not an address of this cluster` };
+    const foreign = values.find((value) => value !== leased && !this.own.includes(value) && !this.#spares.has(value));
+    if (foreign) return { reason: 'AddressNotUsable', message: `${foreign} is not an address of this cluster` };
     return values.length > 1
       ? { reason: 'AddressNotUsable', message: 'a Gateway can request only one address' }
       : undefined;
@@ -145,29 +148,29 @@ export class GatewayPlaces {
     return undefined;
   }
 
-  #note(address: string, { gateway, hostname, listener: { port, protocol } }: Claim): void {
+  #recordClaim(address: string, { gateway, hostname, listener: { port, protocol } }: Claim): void {
     const place = `${address} ${port}`;
     const taken: TakenPort = this.#taken.get(place) ?? {
-      wire: wireOf(protocol),
+      wire: wireProtocolOf(protocol),
       byHostname: new Map(),
       takers: new Set(),
     };
     this.#taken.set(place, taken);
     taken.byHostname.set(hostname, gateway);
-    for (const name of takersOf(hostname)) taken.takers.add(name);
+    for (const name of matchingPatterns(hostname)) taken.takers.add(name);
   }
 }
 
-function isStrangeToIngresses({ listener: { port, protocol } }: Claim): boolean {
+function conflictsWithIngresses({ listener: { port, protocol } }: Claim): boolean {
   const wire = wiresOfIngresses[port];
-  return wire !== undefined && wire !== wireOf(protocol);
+  return wire !== undefined && wire !== wireProtocolOf(protocol);
 }
 
-const strangeFlaw = ({ port, protocol }: Claim['listener']): GatewayPlace['misplaced'] => ({
+const ingressPortConflict = ({ port, protocol }: Claim['listener']): AddressAssignment['misplaced'] => ({
   reason: 'AddressNotUsable',
   message: `port ${port} on the nodes is shared with Ingresses and must use ${wiresOfIngresses[port]}, not ${protocol}`,
 });
 
 /** An address without a value requests any address. */
-export const valuesOf = (wanted: GatewayItem['wanted'] = []): readonly string[] =>
+export const requestedAddresses = (wanted: GatewayItem['wanted'] = []): readonly string[] =>
   wanted.flatMap(({ value }) => value || []);

@@ -4,32 +4,32 @@
  */
 
 /** The checks are listed in the order in which they run. */
-export interface EdgeFilters {
-  readonly clientCertificate?: EdgeClientCertificate;
+export interface ProxyFilters {
+  readonly clientCertificate?: ClientCertificateFilter;
   /** CIDRs. Other clients get 403. */
   readonly allowedSources?: readonly string[];
   /** CIDRs. These clients get 403. */
   readonly deniedSources?: readonly string[];
-  readonly rate?: EdgeRate;
+  readonly rate?: RateLimitFilter;
   /** Larger request bodies get 413, whether they announce their length or not. */
   readonly bodyBytesMax?: number;
   /** The proxy answers preflight requests itself, before authentication. */
-  readonly cors?: EdgeCors;
+  readonly cors?: CorsPolicy;
   /** Basic authentication. */
-  readonly users?: EdgeUsers;
-  readonly forwardAuth?: EdgeForwardAuth;
+  readonly users?: BasicAuthFilter;
+  readonly forwardAuth?: ForwardAuthFilter;
   /** A client has to pass only one of `allowedSources`, `users` and `forwardAuth`. */
   readonly satisfiesAny?: true;
-  readonly requestHeaders?: EdgeHeaderChanges;
+  readonly requestHeaders?: HeaderChanges;
   /** These and the CORS headers are also applied to the proxy's own error responses and redirects. */
-  readonly responseHeaders?: EdgeHeaderChanges;
+  readonly responseHeaders?: HeaderChanges;
   /** Token, Template: the Host header that endpoints receive. */
   readonly host?: string;
-  readonly path?: EdgePathRewrite;
+  readonly path?: PathRewrite;
 }
 
 /** Checks the client certificate that the host's server name requests (`ServerName.requested`). */
-export interface EdgeClientCertificate {
+export interface ClientCertificateFilter {
   /**
    * `required`: 400 without a valid certificate. `optional`: 400 only for an invalid one. `unverified`: any or none.
    */
@@ -43,16 +43,16 @@ export interface EdgeClientCertificate {
 }
 
 /** A leaky bucket for each client address. Rejected requests do not count. */
-export interface EdgeRateLimit {
+export interface RateLimit {
   readonly requestsMax: number;
   readonly perSeconds: 1 | 60;
   /** How many requests a client may be ahead of the rate. */
   readonly burst: number;
 }
 
-export interface EdgeRate extends EdgeRateLimit {
+export interface RateLimitFilter extends RateLimit {
   /** A second limit that applies at the same time. */
-  readonly also?: EdgeRateLimit;
+  readonly also?: RateLimit;
   /** Token. Rules of one zone share their buckets. Absent: the rule has its own. */
   readonly zone?: string;
   /** CIDRs of clients that are not limited. */
@@ -61,7 +61,7 @@ export interface EdgeRate extends EdgeRateLimit {
   readonly status?: number;
 }
 
-export interface EdgeUsers {
+export interface BasicAuthFilter {
   /** Line. */
   readonly realm: string;
   /** Tokens. read-users.ts lists the formats of hashes. */
@@ -72,13 +72,13 @@ export interface EdgeUsers {
  * Sends each request's headers to an authentication server. 2xx admits the client, 401 and 403 are passed on, and
  * anything else, including no response, is a 500.
  */
-export interface EdgeForwardAuth {
-  readonly server: EdgeAuthServer;
+export interface ForwardAuthFilter {
+  readonly server: AuthServer;
   readonly method: string;
   /** Token, Template: path and query. */
   readonly target: string;
   /** Templates. They replace the client's headers, and include Host. An empty value removes the header. */
-  readonly headers: readonly EdgeHeader[];
+  readonly headers: readonly HttpHeader[];
   /** Copied from the server's response to the request. What the client sent under these names is removed. */
   readonly responseHeaders: readonly string[];
   /** Token, Template: a redirect there replaces the 401. */
@@ -88,12 +88,12 @@ export interface EdgeForwardAuth {
 }
 
 /** A Service, the Ingress rules of this proxy, or a host outside the cluster. */
-export type EdgeAuthServer =
+export type AuthServer =
   | { readonly kind: 'pool'; readonly pool: string }
   | { readonly kind: 'local' }
   | { readonly kind: 'external'; readonly host: string; readonly port: number; readonly isTls: boolean };
 
-export interface EdgeCors {
+export interface CorsPolicy {
   /** Tokens: `https://a.example`, `https://*.a.example`, or `*`. Other origins get no CORS headers. */
   readonly origins: readonly string[];
   /** How many labels the `*` in an origin stands for; any number by default. */
@@ -107,13 +107,13 @@ export interface EdgeCors {
 }
 
 /** Names are Tokens, values are Lines. */
-export interface EdgeHeaderChanges {
-  readonly set?: readonly EdgeHeader[];
-  readonly add?: readonly EdgeHeader[];
+export interface HeaderChanges {
+  readonly set?: readonly HttpHeader[];
+  readonly add?: readonly HttpHeader[];
   readonly remove?: readonly string[];
 }
 
-export interface EdgeHeader {
+export interface HttpHeader {
   readonly name: string;
   readonly value: string;
 }
@@ -124,14 +124,14 @@ export interface EdgeHeader {
  * - `regex` replaces the whole path with a Template, as nginx's `rewrite` does. The client's query follows the
  *   template's own, unless the template ends in `?`.
  */
-export interface EdgePathRewrite {
+export interface PathRewrite {
   readonly kind: 'full' | 'prefix' | 'regex';
   /** Token. */
   readonly value: string;
 }
 
 /** A header, a query parameter or a cookie. Header names are case-insensitive. */
-export interface EdgeValueMatch {
+export interface ProxyValueMatch {
   /** Token. */
   readonly name: string;
   /** `regex` is an unanchored PCRE. */

@@ -2,18 +2,18 @@
 import type { ObjectReference } from '../../schemas/messages/gateway-objects.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
 
-export interface TrustedAuthorities {
+export interface ResolvedCaBundle {
   /** The valid CA certificates in PEM; empty if there are none. */
   readonly pem: string;
   readonly flaw?: { readonly kind: 'kind' | 'missing' | 'forbidden'; readonly message: string };
 }
 
 /** `from` identifies the referring object. */
-export function trustedAuthorities(
+export function resolveCaBundle(
   { grants, authorities }: Pick<GatewaySources, 'grants' | 'authorities'>,
   from: { readonly group: string; readonly kind: string; readonly namespace: string },
   references: readonly ObjectReference[] = [],
-): TrustedAuthorities {
+): ResolvedCaBundle {
   const found = references.map(({ group = '', kind = 'ConfigMap', name, namespace = from.namespace }) => {
     const key = `${namespace}/${name}`;
     const flaw = (of: 'kind' | 'missing' | 'forbidden', message: string) => ({ pem: '', flaw: { kind: of, message } });

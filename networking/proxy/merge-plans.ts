@@ -2,11 +2,11 @@
  * Merges the routing plans of Gateways and Ingresses, which share a node's ports. If both name a host, the Gateway
  * wins.
  */
-import type { EdgePlan } from './edge-plan.js';
-import type { EdgeListener, EdgeName, EdgeServerName, EdgeTable, EdgeTls } from './edge-table.js';
-import { takersOf } from './hostnames.js';
+import type { RoutingPlan } from './routing-plan.js';
+import type { ProxyListener, HostPattern, ServerName, RoutingTable, TlsService } from './routing-table.js';
+import { matchingPatterns } from './hostnames.js';
 
-export function mergedPlan(gateways: EdgePlan, ingresses: EdgePlan): EdgePlan {
+export function mergePlans(gateways: RoutingPlan, ingresses: RoutingPlan): RoutingPlan {
   const others = new Map(ingresses.listeners.map((one) => [one.port, one]));
   const shared = gateways.listeners.map((one) => {
     const other = one.address === undefined ? others.get(one.port) : undefined;
@@ -26,16 +26,16 @@ export function mergedPlan(gateways: EdgePlan, ingresses: EdgePlan): EdgePlan {
  * A Gateway is never assigned a port on which Ingresses use another protocol. If that happened, the Ingresses would
  * win.
  */
-function mergedListener(own: EdgeListener, other: EdgeListener): EdgeTable['listeners'][number] {
+function mergedListener(own: ProxyListener, other: ProxyListener): RoutingTable['listeners'][number] {
   const [a, b] = [own.serves, other.serves];
   if (a.protocol === 'HTTP' && b.protocol === 'HTTP')
     return { ...own, serves: { ...a, hosts: joined(a.hosts, b.hosts) } };
   if (a.protocol !== 'TLS' || b.protocol !== 'TLS') return other;
-  const [hosts, names] = [joined(a.hosts, b.hosts), joined(a.names, [...b.names, ...keptNames(a, b)])];
+  const [hosts, names] = [joined(a.hosts, b.hosts), joined(a.names, [...b.names, ...protectedNames(a, b)])];
   return { ...own, serves: { protocol: 'TLS', hosts, names, otherNames: 'serve' } };
 }
 
-function joined<Name extends EdgeName>(own: readonly Name[], others: readonly Name[]): Name[] {
+function joined<Name extends HostPattern>(own: readonly Name[], others: readonly Name[]): Name[] {
   const taken = new Set(own.map(({ name }) => name));
   return [...own, ...others.filter(({ name }) => !taken.has(name))];
 }
@@ -44,9 +44,9 @@ function joined<Name extends EdgeName>(own: readonly Name[], others: readonly Na
  * Adds server names for Ingress hosts that have no certificate of their own. Otherwise a Gateway's wildcard passthrough
  * listener would capture their connections.
  */
-function keptNames({ names: passing }: EdgeTls, { names, hosts }: EdgeTls): EdgeServerName[] {
+function protectedNames({ names: passing }: TlsService, { names, hosts }: TlsService): ServerName[] {
   const [ofGateways, ofIngresses] = [passing, names].map((all) => new Map(all.map((one) => [one.name, one])));
-  const wayOf = (host: string) => takersOf(host).flatMap((name) => ofGateways!.get(name) ?? [])[0];
+  const wayOf = (host: string) => matchingPatterns(host).flatMap((name) => ofGateways!.get(name) ?? [])[0];
   return hosts
     .filter(({ name }) => name !== '' && !ofIngresses!.has(name) && (wayOf(name)?.mode ?? 'http') !== 'http')
     .map(({ name, labels }) => {

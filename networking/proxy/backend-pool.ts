@@ -1,6 +1,6 @@
 /** A backend pool: interchangeable endpoints, and how the ingress proxy connects to them. */
 
-export interface EdgePool {
+export interface BackendPool {
   /** A description for users, such as `default/web:http`. */
   readonly source: string;
   /**
@@ -9,16 +9,16 @@ export interface EdgePool {
    */
   readonly protocol: 'http' | 'h2c' | 'https' | 'tcp';
   /** The endpoints. If there are none, requests get 503. */
-  readonly ends: readonly EdgeEnd[];
-  readonly timeouts?: EdgeTimeouts;
-  readonly affinity?: EdgeAffinity;
+  readonly ends: readonly PoolEndpoint[];
+  readonly timeouts?: PoolTimeouts;
+  readonly affinity?: CookieAffinity;
   /** The proxy must accept response headers of up to this size. */
   readonly headerBytesMax?: number;
   /** How the certificates of TLS endpoints are verified. Absent: they are not. */
-  readonly trust?: EdgeTrust;
+  readonly trust?: BackendTls;
 }
 
-export interface EdgeEnd {
+export interface PoolEndpoint {
   readonly address: string;
   readonly port: number;
   /** The endpoint is terminating but still serving. It keeps its existing clients and gets no new ones. */
@@ -28,7 +28,7 @@ export interface EdgeEnd {
 }
 
 /** 0 means no timeout; absent means the proxy's default. */
-export interface EdgeTimeouts {
+export interface PoolTimeouts {
   readonly connectMs?: number;
   /** The longest time that an endpoint may send nothing. Then the client gets 504. */
   readonly readMs?: number;
@@ -39,7 +39,7 @@ export interface EdgeTimeouts {
 }
 
 /** Cookie-based session affinity: a client stays with its endpoint as long as that exists. */
-export interface EdgeAffinity {
+export interface CookieAffinity {
   /** Tokens. */
   readonly cookie: string;
   readonly path?: string;
@@ -50,7 +50,7 @@ export interface EdgeAffinity {
   readonly sameSite?: 'None' | 'Lax' | 'Strict';
 }
 
-export interface EdgeTrust {
+export interface BackendTls {
   /** Token. The name that is sent in SNI and that the certificate must have. */
   readonly name: string;
   /** The CA certificates, re-encoded as PEM after parsing. Absent: the system's root CAs. */

@@ -5,23 +5,23 @@
  */
 import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import { chosenEnds, type Place } from '../services/chosen-ends.js';
-import type { EdgeTable } from './edge-table.js';
-import type { EdgeEnd, EdgePool } from './edge-pool.js';
+import { chooseEndpoints, type NodeLocation } from '../services/choose-endpoints.js';
+import type { RoutingTable } from './routing-table.js';
+import type { PoolEndpoint, BackendPool } from './backend-pool.js';
 
-export interface EdgePlan extends Omit<EdgeTable, 'pools'> {
+export interface RoutingPlan extends Omit<RoutingTable, 'pools'> {
   readonly pools: Readonly<Record<string, PlannedPool>>;
-  readonly notes: readonly EdgeNote[];
+  readonly notes: readonly RoutingWarning[];
 }
 
-export interface PlannedPool extends Omit<EdgePool, 'ends'> {
+export interface PlannedPool extends Omit<BackendPool, 'ends'> {
   readonly service: ObjectKey;
   /** The name of the Service port, which its EndpointSlices use too. */
   readonly port: string;
 }
 
 /** A warning about a part of an object that is not served, with the reason. */
-export interface EdgeNote {
+export interface RoutingWarning {
   readonly kind: 'Ingress';
   readonly key: ObjectKey;
   readonly reason: string;
@@ -33,18 +33,18 @@ export interface EdgeNote {
  * serving node, for topology-aware Services. `cachedPoolOf` returns the pool of an earlier table if its endpoints are
  * unchanged.
  */
-export function tableOf(
-  { listeners, certificates, pools }: EdgePlan,
+export function buildRoutingTable(
+  { listeners, certificates, pools }: RoutingPlan,
   services: Pick<ReadonlyMap<ObjectKey, ServiceItem>, 'get'>,
   slicesOf: (service: ObjectKey) => readonly EndpointSliceItem[],
-  place: Place,
-  keptOf: (id: string, service: ObjectKey) => EdgePool | undefined = () => undefined,
-): EdgeTable {
+  location: NodeLocation,
+  cachedPoolOf: (id: string, service: ObjectKey) => BackendPool | undefined = () => undefined,
+): RoutingTable {
   const filled = Object.entries(pools).map(([id, { service, port, ...pool }]) => {
-    const kept = keptOf(id, service);
-    if (kept) return [id, kept] as const;
+    const cached = cachedPoolOf(id, service);
+    if (cached) return [id, cached] as const;
     const slices = ofOneFamily(slicesOf(service), services.get(service));
-    return [id, { ...pool, ends: poolEnds(slices, port, place) }] as const;
+    return [id, { ...pool, ends: poolEndpoints(slices, port, location) }] as const;
   });
   return { listeners, certificates, pools: Object.fromEntries(filled) };
 }
@@ -55,30 +55,37 @@ function ofOneFamily(
   service: ServiceItem | undefined,
 ): readonly EndpointSliceItem[] {
   const [first] = service?.clusterIPs ?? [];
-  const isFour = first ? !first.includes(':') : slices.some(({ family, ends }) => family === 'IPv4' && ends.length > 0);
-  return slices.filter(({ family }) => family === (isFour ? 'IPv4' : 'IPv6'));
+  const isIpv4 = first ? !first.includes(':') : slices.some(({ family, ends }) => family === 'IPv4' && ends.length > 0);
+  return slices.filter(({ family }) => family === (isIpv4 ? 'IPv4' : 'IPv6'));
 }
 
 /** Terminating endpoints keep their existing clients. They get new ones only if there is no other endpoint. */
-function poolEnds(slices: readonly EndpointSliceItem[], name: string, place: Place): EdgeEnd[] {
+function poolEndpoints(slices: readonly EndpointSliceItem[], name: string, location: NodeLocation): PoolEndpoint[] {
   const candidates = slices.flatMap(({ ports, ends }) => {
     const port = ports.find((one) => one.name === name && one.protocol === 'TCP')?.port;
-    return port ? ends.flatMap((end) => end.addresses.slice(0, 1).map((address) => ({ ...end, address, port }))) : [];
+    return port
+      ? ends.flatMap((endpoint) => endpoint.addresses.slice(0, 1).map((address) => ({ ...endpoint, address, port })))
+      : [];
   });
-  const chosen = new Map(chosenEnds(candidates, place).anywhere.map((end): [string, EdgeEnd] => [nameOf(end), end]));
+  const chosen = new Map(
+    chooseEndpoints(candidates, location).anywhere.map((endpoint): [string, PoolEndpoint] => [
+      nameOf(endpoint),
+      endpoint,
+    ]),
+  );
   for (const { address, port, ready, serving = ready } of candidates.filter(({ terminating }) => terminating)) {
-    const end = { address, port };
-    const known = chosen.get(nameOf(end));
-    if (known && !known.isLeaving) chosen.set(nameOf(end), { ...end, isLastResort: true });
-    else if (!ready && serving) chosen.set(nameOf(end), { ...end, isLeaving: true });
+    const endpoint = { address, port };
+    const known = chosen.get(nameOf(endpoint));
+    if (known && !known.isLeaving) chosen.set(nameOf(endpoint), { ...endpoint, isLastResort: true });
+    else if (!ready && serving) chosen.set(nameOf(endpoint), { ...endpoint, isLeaving: true });
   }
   return [...chosen.values()];
 }
 
-const nameOf = ({ address, port }: EdgeEnd): string => `${address} ${port}`;
+const nameOf = ({ address, port }: PoolEndpoint): string => `${address} ${port}`;
 
 /** Whether the table sends new clients to this address as a regular, non-terminating endpoint. */
-export const countsOn = ({ pools }: EdgeTable, address: string): boolean =>
+export const routesNewClientsTo = ({ pools }: RoutingTable, address: string): boolean =>
   Object.values(pools).some(({ ends }) =>
-    ends.some((end) => end.address === address && !end.isLeaving && !end.isLastResort),
+    ends.some((endpoint) => endpoint.address === address && !endpoint.isLeaving && !endpoint.isLastResort),
   );

@@ -1,8 +1,8 @@
 /** The service network status that a node serves at `/network`, for `troupe network`. */
-import type { Claim } from './front-claims.js';
-import type { End } from './chosen-ends.js';
+import type { Claim } from './frontend-claims.js';
+import type { ServiceEndpoint } from './choose-endpoints.js';
 
-export interface NetworkTold {
+export interface NetworkStatus {
   readonly node: string;
   /** The driver that programs the node's rules. `rules` says where an operator can inspect them. */
   readonly driver: string;
@@ -28,18 +28,18 @@ export interface NetworkTold {
   readonly fronts: readonly Claim[];
   readonly frontsInAll: number;
   /** The probe results. Present only if the query names one Service. */
-  readonly tried?: readonly TriedEnd[];
+  readonly tried?: readonly ProbedEndpoint[];
 }
 
-export const frontsToldMax = 5_000;
+export const reportedFrontendsMax = 5_000;
 
 /** The result of a direct connection from the node to an endpoint, bypassing the Service's address. */
-export interface TriedEnd extends End {
+export interface ProbedEndpoint extends ServiceEndpoint {
   readonly outcome: 'answers' | 'refuses' | 'is silent';
 }
 
 /** Filters for the status. Without any, all frontends are reported. */
-export interface NetworkQuestion {
+export interface NetworkQuery {
   readonly namespace?: string | undefined;
   /** The key of a Service. Its endpoints are also probed. */
   readonly service?: string | undefined;

@@ -4,46 +4,53 @@
  * is removed.
  */
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
-import { type Front, frontKinds } from './fronts.js';
+import { type Frontend, frontendKinds } from './frontends.js';
 
 export interface Claim {
   /** The Service's key. */
   readonly service: string;
-  readonly front: Front;
+  readonly front: Frontend;
 }
 
 /** The previous and the current frontend at one address and port. */
 export interface ClaimChange {
-  readonly before?: Front | undefined;
-  readonly after?: Front | undefined;
+  readonly before?: Frontend | undefined;
+  readonly after?: Frontend | undefined;
 }
 
-export const frontName = ({ address, protocol, port }: { address: string; protocol: Protocol; port: number }): string =>
-  `${address} ${protocol} ${port}`;
+export const frontendName = ({
+  address,
+  protocol,
+  port,
+}: {
+  address: string;
+  protocol: Protocol;
+  port: number;
+}): string => `${address} ${protocol} ${port}`;
 
-export class FrontClaims {
-  readonly #frontsOf = new Map<string, readonly Front[]>();
+export class FrontendClaims {
+  readonly #frontendsByService = new Map<string, readonly Frontend[]>();
   /** The winning claim for each frontend. */
   readonly #owners = new Map<string, Claim>();
   /** All claims for each contested frontend, the winner first. */
   readonly #contested = new Map<string, readonly Claim[]>();
-  readonly #before = new Map<string, Front | undefined>();
+  readonly #before = new Map<string, Frontend | undefined>();
 
   /** Replaces a Service's claims. Pass an empty list for a deleted Service. */
-  put(service: string, fronts: readonly Front[]): void {
-    const names = new Set([...(this.#frontsOf.get(service) ?? []), ...fronts].map(frontName));
+  put(service: string, frontends: readonly Frontend[]): void {
+    const names = new Set([...(this.#frontendsByService.get(service) ?? []), ...frontends].map(frontendName));
     // An address may be both a load balancer IP, with source ranges, and an external IP, without. The first one wins.
-    const wanted = new Map(fronts.toReversed().map((front) => [frontName(front), front]));
+    const wanted = new Map(frontends.toReversed().map((front) => [frontendName(front), front]));
     for (const name of names) this.#claim(name, service, wanted.get(name));
-    if (fronts.length > 0) this.#frontsOf.set(service, fronts);
-    else this.#frontsOf.delete(service);
+    if (frontends.length > 0) this.#frontendsByService.set(service, frontends);
+    else this.#frontendsByService.delete(service);
   }
 
-  #claim(name: string, service: string, front: Front | undefined): void {
+  #claim(name: string, service: string, front: Frontend | undefined): void {
     const claims = this.#claimsOf(name);
     if (!this.#before.has(name)) this.#before.set(name, claims[0]?.front);
     const others = claims.filter((claim) => claim.service !== service);
-    const next = (front ? [...others, { service, front }] : others).sort(byRight);
+    const next = (front ? [...others, { service, front }] : others).sort(byPrecedence);
     if (next[0]) this.#owners.set(name, next[0]);
     else this.#owners.delete(name);
     if (next.length > 1) this.#contested.set(name, next);
@@ -68,11 +75,11 @@ export class FrontClaims {
   }
 
   /** Returns all claims for this address and port. */
-  claimsTo(at: Parameters<typeof frontName>[0]): readonly Claim[] {
-    return this.#claimsOf(frontName(at));
+  claimsTo(at: Parameters<typeof frontendName>[0]): readonly Claim[] {
+    return this.#claimsOf(frontendName(at));
   }
 }
 
-const rankOf = ({ front }: Claim): number => frontKinds.indexOf(front.kind);
+const rankOf = ({ front }: Claim): number => frontendKinds.indexOf(front.kind);
 
-const byRight = (a: Claim, b: Claim): number => rankOf(a) - rankOf(b) || (a.service < b.service ? -1 : 1);
+const byPrecedence = (a: Claim, b: Claim): number => rankOf(a) - rankOf(b) || (a.service < b.service ? -1 : 1);

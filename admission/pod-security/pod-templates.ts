@@ -21,16 +21,17 @@ export const templateIn = (type: string, object: KubeObject): PodTemplateSpec | 
 
 type Images = readonly { readonly name: string; readonly image?: string }[];
 
-const areOther = (now: Images = [], before: Images = []): boolean =>
+const imagesDiffer = (now: Images = [], before: Images = []): boolean =>
   now.length !== before.length || now.some(({ image }, i) => image !== before[i]?.image);
 
 /**
  * Whether a pod update needs a new check because it changes images or adds containers. No other relevant field is
  * mutable.
  */
-export function isOtherPod(now: KubeObject, before: KubeObject): boolean {
+export function isSignificantPodUpdate(now: KubeObject, before: KubeObject): boolean {
   const [next, last] = [now['spec'], before['spec']];
-  if (areOther(next.containers, last.containers) || areOther(next.initContainers, last.initContainers)) return true;
+  if (imagesDiffer(next.containers, last.containers) || imagesDiffer(next.initContainers, last.initContainers))
+    return true;
   const known = new Map((last.ephemeralContainers as Images | undefined)?.map(({ name, image }) => [name, image]));
   const ephemeral: Images = next.ephemeralContainers ?? [];
   return ephemeral.some(({ name, image }) => !known.has(name) || known.get(name) !== image);

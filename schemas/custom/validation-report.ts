@@ -6,10 +6,10 @@ import { quoted } from '../go/quote.js';
 /** Without a limit, a body of a few megabytes could produce millions of errors. */
 const ERRORS_MAX = 1_000;
 /** The field of errors that Kubernetes reports without a path. */
-const NOWHERE = '<nil>';
+const NO_FIELD = '<nil>';
 
 /** The path being validated. `name` is relative to the schema's root value, and `field` to the whole object. */
-export class Place {
+export class ValidationPath {
   readonly steps: (string | number)[] = [];
 
   constructor(readonly prefix = '') {}
@@ -22,23 +22,23 @@ export class Place {
 
   get field(): string {
     const { name, prefix } = this;
-    return name && prefix ? `${prefix}.${name}` : name || prefix || NOWHERE;
+    return name && prefix ? `${prefix}.${name}` : name || prefix || NO_FIELD;
   }
 }
 
-export class Report {
+export class ValidationReport {
   /**
    * Counts checked and satisfied keywords. If no alternative of a junction matches, the errors of the one with the
    * highest score are reported.
    */
   matches = 0;
-  isGood = true;
+  isValid = true;
   /** Keyed by their full message. */
   readonly #errors = new Map<string, FieldError>();
 
   /** `isQuiet` records only whether there are errors. Building their messages costs more than the validation itself. */
   constructor(
-    readonly place: Place,
+    readonly path: ValidationPath,
     private readonly isQuiet = false,
   ) {}
 
@@ -102,25 +102,25 @@ export class Report {
   general(textOf: (name: string) => string): void {
     this.#add(({ name, prefix }) => {
       const text = textOf(name);
-      return [text, invalid(prefix || NOWHERE, '', text)];
+      return [text, invalid(prefix || NO_FIELD, '', text)];
     });
   }
 
   /** Returns a separate report for one alternative of a junction, at the same path. */
-  branch(): Report {
-    return new Report(this.place, this.isQuiet);
+  branch(): ValidationReport {
+    return new ValidationReport(this.path, this.isQuiet);
   }
 
-  merge(other: Report): void {
+  merge(other: ValidationReport): void {
     this.matches += other.matches;
-    if (other.isGood) return;
-    this.isGood = false;
+    if (other.isValid) return;
+    this.isValid = false;
     for (const [text, error] of other.#errors) this.#keep(text, error);
   }
 
-  #add(errorAt: (place: Place) => readonly [text: string, error: FieldError]): void {
-    this.isGood = false;
-    if (!this.isQuiet && this.#errors.size < ERRORS_MAX) this.#keep(...errorAt(this.place));
+  #add(errorAt: (place: ValidationPath) => readonly [text: string, error: FieldError]): void {
+    this.isValid = false;
+    if (!this.isQuiet && this.#errors.size < ERRORS_MAX) this.#keep(...errorAt(this.path));
   }
 
   #keep(text: string, error: FieldError): void {

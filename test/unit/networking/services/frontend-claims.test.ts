@@ -1,8 +1,8 @@
 import test from 'ava';
-import { FrontClaims } from '../../../../networking/services/front-claims.js';
-import type { Front, FrontKind } from '../../../../networking/services/fronts.js';
+import { FrontendClaims } from '../../../../networking/services/frontend-claims.js';
+import type { Frontend, FrontendKind } from '../../../../networking/services/frontends.js';
 
-const front = (kind: FrontKind, end: string, address = '192.0.2.1'): Front => ({
+const front = (kind: FrontendKind, end: string, address = '192.0.2.1'): Frontend => ({
   kind,
   address,
   protocol: 'TCP',
@@ -11,11 +11,11 @@ const front = (kind: FrontKind, end: string, address = '192.0.2.1'): Front => ({
   whenEmpty: 'refuse',
 });
 
-const leadsTo = (claims: FrontClaims) =>
+const leadsTo = (claims: FrontendClaims) =>
   claims.changes().map(({ before, after }) => [before?.ends[0]?.address, after?.ends[0]?.address]);
 
 test('an address from outside never takes what the cluster has given out, whichever came first', (t) => {
-  const claims = new FrontClaims();
+  const claims = new FrontendClaims();
   claims.put('a/thief', [front('externalIP', 'thief')]);
   claims.put('z/owner', [front('clusterIP', 'owner')]);
   t.deepEqual(leadsTo(claims), [[undefined, 'owner']]);
@@ -28,7 +28,7 @@ test('an address from outside never takes what the cluster has given out, whiche
 });
 
 test('of equals the same one has it on every node, and the next takes over when it goes', (t) => {
-  const claims = new FrontClaims();
+  const claims = new FrontendClaims();
   claims.put('b/two', [front('externalIP', 'two')]);
   claims.put('a/one', [front('externalIP', 'one')]);
   t.deepEqual(leadsTo(claims), [[undefined, 'one']]);
@@ -40,7 +40,7 @@ test('of equals the same one has it on every node, and the next takes over when 
 });
 
 test('an address that a Service names twice keeps the ranges that may ask', (t) => {
-  const claims = new FrontClaims();
+  const claims = new FrontendClaims();
   const ranged = { ...front('loadBalancer', 'one'), sources: ['192.0.2.0/24'] };
   claims.put('a/one', [ranged, front('externalIP', 'one')]);
   t.deepEqual(

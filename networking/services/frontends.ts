@@ -4,22 +4,28 @@
  */
 import { trimSpace } from '../../schemas/go/strings.js';
 import type { EndpointSliceItem, Protocol, ServiceItem } from '../../schemas/messages/service-feeds.js';
-import { type Candidate, type ChosenEnds, chosenEnds, type End, type Place } from './chosen-ends.js';
+import {
+  type CandidateEndpoint,
+  type ChosenEndpoints,
+  chooseEndpoints,
+  type ServiceEndpoint,
+  type NodeLocation,
+} from './choose-endpoints.js';
 
 /**
  * The source of a frontend, in order of precedence: an external address never displaces one that the cluster allocated.
  */
-export const frontKinds = ['clusterIP', 'nodePort', 'loadBalancer', 'externalIP'] as const;
-export type FrontKind = (typeof frontKinds)[number];
+export const frontendKinds = ['clusterIP', 'nodePort', 'loadBalancer', 'externalIP'] as const;
+export type FrontendKind = (typeof frontendKinds)[number];
 
-export interface Front {
-  readonly kind: FrontKind;
+export interface Frontend {
+  readonly kind: FrontendKind;
   readonly address: string;
   readonly protocol: Protocol;
   readonly port: number;
-  readonly ends: readonly End[];
+  readonly ends: readonly ServiceEndpoint[];
   /** The endpoints for connections from a node or pod, if they differ from those for external clients. */
-  readonly endsFromInside?: readonly End[];
+  readonly endsFromInside?: readonly ServiceEndpoint[];
   /** How long a client stays with the same endpoint. */
   readonly affinitySeconds?: number;
   /** The CIDRs of the clients that are allowed. Absent: all clients. */
@@ -30,7 +36,7 @@ export interface Front {
   readonly whenEmpty: 'refuse' | 'drop';
 }
 
-export interface NodePlace extends Place {
+export interface NodeNetworkContext extends NodeLocation {
   /** The addresses on which node ports are exposed. */
   readonly addresses: readonly string[];
   /**
@@ -38,16 +44,16 @@ export interface NodePlace extends Place {
    */
   readonly listening?: ReadonlySet<string> | undefined;
   /** Where this node's pods reach the API server, instead of the endpoints of the `kubernetes` Service. */
-  readonly api?: ApiPlace | undefined;
+  readonly api?: ApiRoute | undefined;
   /** The node runs no DNS server, so only pods serve the DNS Service. */
   readonly isDnsExternal?: boolean;
 }
 
-export interface ApiPlace {
+export interface ApiRoute {
   /** The cluster IP of the `kubernetes` Service. */
   readonly host: string;
   readonly port: number;
-  readonly end: End;
+  readonly end: ServiceEndpoint;
   /** Use this endpoint only if the Service has no ready one, because it is a longer route. */
   readonly isSpare?: boolean;
 }
@@ -55,21 +61,25 @@ export interface ApiPlace {
 type Port = ServiceItem['ports'][number];
 
 /** Returns the frontends of one Service. `slices` are all its EndpointSlices. */
-export function frontsOf(service: ServiceItem, slices: readonly EndpointSliceItem[], place: NodePlace): Front[] {
+export function frontendsOf(
+  service: ServiceItem,
+  slices: readonly EndpointSliceItem[],
+  node: NodeNetworkContext,
+): Frontend[] {
   const { balancerIPs = [], nodeIPs = [], externalIPs = [], sourceRanges } = service;
   // Another node's address is left to that node, where a host process may be using the port.
-  const balancers = [...balancerIPs, ...nodeIPs.filter((address) => place.addresses.includes(address))];
+  const balancers = [...balancerIPs, ...nodeIPs.filter((address) => node.addresses.includes(address))];
   return service.ports.flatMap((port) => {
-    const isFree = (address: string) => !place.addresses.includes(address) || !place.listening?.has(portText(port));
-    const outer = (kind: FrontKind, address: string, number = port.port) =>
-      outerFront(service, { ...port, port: number }, { kind, address }, chosen(slices, port, address, place));
+    const isFree = (address: string) => !node.addresses.includes(address) || !node.listening?.has(portText(port));
+    const outer = (kind: FrontendKind, address: string, number = port.port) =>
+      externalFrontend(service, { ...port, port: number }, { kind, address }, chosen(slices, port, address, node));
     return [
       ...service.clusterIPs.map((address) => {
-        const front = clusterFront(service, port, address, chosen(slices, port, address, place));
-        const isTaken = isApi(place.api, address, port) && !(place.api.isSpare && front.ends.length > 0);
-        return isTaken ? { ...front, ends: [place.api!.end] } : front;
+        const frontend = clusterFrontend(service, port, address, chosen(slices, port, address, node));
+        const isTaken = isApi(node.api, address, port) && !(node.api.isSpare && frontend.ends.length > 0);
+        return isTaken ? { ...frontend, ends: [node.api!.end] } : frontend;
       }),
-      ...(port.nodePort ? place.addresses : []).map((address) => outer('nodePort', address, port.nodePort)),
+      ...(port.nodePort ? node.addresses : []).map((address) => outer('nodePort', address, port.nodePort)),
       ...balancers
         .filter(isFree)
         .map((address) => ({ ...outer('loadBalancer', address), ...sourcesFor(address, sourceRanges) })),
@@ -82,33 +92,38 @@ export function frontsOf(service: ServiceItem, slices: readonly EndpointSliceIte
 export const portText = ({ port, protocol }: Pick<Port, 'port' | 'protocol'>): string => `${port}/${protocol}`;
 
 /** Ranges of the other IP family are ignored, and a `/0` range makes the check unnecessary. */
-function sourcesFor(address: string, ranges: readonly string[] = []): Pick<Front, 'sources'> {
+function sourcesFor(address: string, ranges: readonly string[] = []): Pick<Frontend, 'sources'> {
   const sources = ranges
     .map((range) => trimSpace(range).trim())
     .filter((range) => range.includes(':') === address.includes(':'));
   return sources.length > 0 && !sources.some((range) => range.endsWith('/0')) ? { sources } : {};
 }
 
-const isApi = (api: ApiPlace | undefined, address: string, { port }: Port): api is ApiPlace =>
+const isApi = (api: ApiRoute | undefined, address: string, { port }: Port): api is ApiRoute =>
   api?.host === address && api.port === port;
 
-function clusterFront(service: ServiceItem, port: Port, address: string, ends: ChosenEnds): Front {
+function clusterFrontend(service: ServiceItem, port: Port, address: string, ends: ChosenEndpoints): Frontend {
   const isLocal = service.internalPolicy === 'Local';
-  const front = frontAt(service, port, { kind: 'clusterIP', address }, isLocal && ends.isServed);
-  return { ...front, ends: isLocal ? ends.here : ends.anywhere };
+  const frontend = frontendAt(service, port, { kind: 'clusterIP', address }, isLocal && ends.isServed);
+  return { ...frontend, ends: isLocal ? ends.here : ends.anywhere };
 }
 
 /** A frontend for external clients. */
-function outerFront(service: ServiceItem, port: Port, at: Pick<Front, 'kind' | 'address'>, ends: ChosenEnds): Front {
-  const front = frontAt(service, port, at, service.externalPolicy === 'Local' && ends.isServed);
-  if (service.externalPolicy !== 'Local') return { ...front, ends: ends.anywhere };
-  return { ...front, ends: ends.here, endsFromInside: ends.anywhere };
+function externalFrontend(
+  service: ServiceItem,
+  port: Port,
+  at: Pick<Frontend, 'kind' | 'address'>,
+  ends: ChosenEndpoints,
+): Frontend {
+  const frontend = frontendAt(service, port, at, service.externalPolicy === 'Local' && ends.isServed);
+  if (service.externalPolicy !== 'Local') return { ...frontend, ends: ends.anywhere };
+  return { ...frontend, ends: ends.here, endsFromInside: ends.anywhere };
 }
 
-const frontAt = (
+const frontendAt = (
   { affinitySeconds }: ServiceItem,
   { protocol, port }: Port,
-  at: Pick<Front, 'kind' | 'address'>,
+  at: Pick<Frontend, 'kind' | 'address'>,
   isElsewhere: boolean,
 ) => ({
   ...at,
@@ -118,11 +133,16 @@ const frontAt = (
   whenEmpty: isElsewhere ? ('drop' as const) : ('refuse' as const),
 });
 
-function chosen(slices: readonly EndpointSliceItem[], port: Port, address: string, place: NodePlace): ChosenEnds {
+function chosen(
+  slices: readonly EndpointSliceItem[],
+  port: Port,
+  address: string,
+  node: NodeNetworkContext,
+): ChosenEndpoints {
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const candidates = slices.flatMap((slice) => (slice.family === family ? candidatesOf(slice, port) : []));
   // An endpoint can be in two slices while it moves, and a terminating pod's address may already belong to a new pod.
-  const unique = new Map<string, Candidate>();
+  const unique = new Map<string, CandidateEndpoint>();
   for (const end of candidates) {
     const name = `${end.address} ${end.port}`;
     if (!end.terminating || !unique.has(name)) unique.set(name, end);
@@ -130,11 +150,11 @@ function chosen(slices: readonly EndpointSliceItem[], port: Port, address: strin
   const all = [...unique.values()];
   // The cluster DNS Service lists its own address as an endpoint: each node answers there itself until pods do.
   const others = all.filter((end) => end.address !== address);
-  const ends = chosenEnds(others, place);
-  return ends.isServed || place.isDnsExternal || others.length === all.length ? ends : chosenEnds(all, place);
+  const ends = chooseEndpoints(others, node);
+  return ends.isServed || node.isDnsExternal || others.length === all.length ? ends : chooseEndpoints(all, node);
 }
 
-function candidatesOf({ ports, ends }: EndpointSliceItem, { name, protocol }: Port): Candidate[] {
+function candidatesOf({ ports, ends }: EndpointSliceItem, { name, protocol }: Port): CandidateEndpoint[] {
   const port = ports.find((one) => one.name === name && one.protocol === protocol)?.port;
   // A loopback address refers to the pod's own network namespace, so the node cannot reach it.
   const isReachable = (address: string) => !address.startsWith('127.') && address !== '::1';

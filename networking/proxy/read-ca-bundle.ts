@@ -6,9 +6,9 @@ import { X509Certificate } from 'node:crypto';
 import { pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
 
 /** The PEM, or a problem phrased to follow the object's name. */
-export type ReadAuthorities = { readonly pem: string } | { readonly flaw: string };
+export type ParsedCaBundle = { readonly pem: string } | { readonly flaw: string };
 
-export function readAuthorities(data: Readonly<Record<string, string>> = {}): ReadAuthorities {
+export function readCaBundle(data: Readonly<Record<string, string>> = {}): ParsedCaBundle {
   const text = data['ca.crt'];
   if (!text) return { flaw: 'has no ca.crt' };
   try {

@@ -2,7 +2,7 @@
 import type { Changes } from './changes.js';
 import { difference, type FieldSet, fieldSet, isEmpty, LEAF, union } from './field-set.js';
 import { fieldElement } from './path-element.js';
-import { areOfOne, idOf, type ManagedEntry } from './managed-fields.js';
+import { isSameManager, idOf, type ManagedEntry } from './managed-fields.js';
 
 /** The field manager of a write, with the API version and subresource that it used. */
 export interface Writer {
@@ -44,7 +44,7 @@ export const UNOWNED: FieldSet = {
  * Gives the changed fields to the writer and takes removed fields from all managers. Returns the same `entries` array
  * if ownership is unchanged.
  */
-export function afterUpdate(
+export function updateOwnership(
   entries: readonly ManagedEntry[],
   { changed, removed }: Changes,
   { manager, apiVersion, subresource }: Writer,
@@ -56,7 +56,7 @@ export function afterUpdate(
   let isSame = isEmpty(own);
   let isNew = !isSame;
   for (const before of entries) {
-    const isWriter = isNew && areOfOne(before, entry);
+    const isWriter = isNew && isSameManager(before, entry);
     const kept = difference(isWriter ? before.fields : difference(before.fields, changed), removed);
     if (isWriter) {
       after.push({ ...entry, fields: union(kept, own) });
@@ -68,14 +68,14 @@ export function afterUpdate(
     }
   }
   if (isNew) after.push(entry);
-  return isSame ? entries : capped(after);
+  return isSame ? entries : capUpdaters(after);
 }
 
 const UPDATERS_MAX = 10;
 const ANCIENT = 'ancient-changes';
 
 /** If there are too many Update entries, merges the oldest ones of each API version into one. */
-function capped(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
+function capUpdaters(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
   const updaters = entries.filter(({ operation }) => operation === 'Update');
   if (updaters.length <= UPDATERS_MAX) return entries;
   updaters.sort((a, b) => order(a.time ?? '', b.time ?? '') || order(idOf(a), idOf(b)));
