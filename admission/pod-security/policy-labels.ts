@@ -1,4 +1,7 @@
-/** What a namespace's labels say about the security of its pods: https://kubernetes.io/docs/concepts/security/pod-security-admission/ */
+/**
+ * Parses the Pod Security labels of a namespace. See
+ * https://kubernetes.io/docs/concepts/security/pod-security-admission/.
+ */
 import type { FieldError } from '../../schemas/errors.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
 
@@ -7,7 +10,7 @@ export type Level = (typeof LEVELS)[number];
 
 export interface LevelVersion {
   readonly level: Level;
-  /** `latest`, or `v1.` and a number. */
+  /** `latest`, or a version such as `v1.30`. */
   readonly version: string;
 }
 
@@ -26,7 +29,7 @@ const MINOR_MAX = 2n ** 63n;
 export const textOf = ({ level, version }: LevelVersion): string => `${level}:${version}`;
 export const isPrivileged = ({ level }: LevelVersion): boolean => level === 'privileged';
 
-/** Whether `next` may refuse what `before` lets in. */
+/** Whether `next` may reject a pod that `before` admits. */
 export function isStricter(next: LevelVersion, before: LevelVersion): boolean {
   if (isPrivileged(next)) return false;
   return next.version !== before.version || LEVELS.indexOf(next.level) > LEVELS.indexOf(before.level);
@@ -45,8 +48,8 @@ function isVersion(label: string): boolean {
 export const isAnyStrict = (policy: Policy): boolean => MODES.some((mode) => !isPrivileged(policy[mode]));
 
 /**
- * A label that nobody understands enforces the strictest level, and neither warns nor audits. `errors` tell what is wrong with the labels. `defaults` count where no label
- * says otherwise.
+ * An invalid level is treated as `restricted` for enforce, and as `privileged` for warn and audit. `errors` lists the
+ * invalid labels. `defaults` apply to modes without a label.
  */
 export function policyOf(
   labels: Labels,
@@ -71,7 +74,7 @@ export function policyOf(
   return { policy: { enforce, audit, warn: warningsOf(labels, enforce, warn) }, errors };
 }
 
-/** Without a label of their own, warnings follow a level that is enforced. */
+/** Without its own label, `warn` inherits a stricter `enforce` level. */
 function warningsOf(labels: NonNullable<Labels>, enforce: LevelVersion, warn: LevelVersion): LevelVersion {
   if (labels[`${PREFIX}warn`] !== undefined || !levelOf(labels[`${PREFIX}enforce`])) return warn;
   if (LEVELS.indexOf(enforce.level) <= LEVELS.indexOf(warn.level)) return warn;

@@ -1,4 +1,4 @@
-/** What gives a container more rights than its user has. */
+/** Pod Security checks for settings that give a container more privileges than its user has. */
 import {
   type Check,
   exceptOnWindows,

@@ -1,4 +1,4 @@
-/** Containers don't ask the kernel for everything. */
+/** Pod Security checks for seccomp profiles. */
 import { quoted } from '../../schemas/go/quote.js';
 import {
   type Check,
@@ -21,7 +21,7 @@ const reason = 'seccompProfile';
 const isAllowedText = (profile: string): boolean =>
   profile === 'runtime/default' || profile === 'docker/default' || profile.startsWith('localhost/');
 
-/** Before there was a field. */
+/** For versions that configured seccomp with annotations instead of a field. */
 const annotated: PodCheckFunction = ({ annotations, containers }) => {
   const keys = sortedUnique([OF_POD, ...containers.map(({ name }) => OF_CONTAINER + name)]);
   const forbidden = keys.flatMap((key) => {
@@ -32,7 +32,7 @@ const annotated: PodCheckFunction = ({ annotations, containers }) => {
   return { reason, detail: `forbidden ${pluralize('annotation', forbidden.length)} ${forbidden.sort().join(', ')}` };
 };
 
-/** The type of a profile that isn't allowed. */
+/** Returns the profile's type if it is forbidden. */
 function forbiddenType({ seccompProfile }: Partial<SecurityContext>): string | undefined {
   if (!seccompProfile) return undefined;
   const type: string = seccompProfile.type ?? '';

@@ -1,4 +1,4 @@
-/** AppArmor and SELinux stay as the node has them. */
+/** Pod Security checks that pods do not weaken the node's AppArmor or SELinux confinement. */
 import { quoted } from '../../schemas/go/quote.js';
 import {
   type Check,
@@ -12,7 +12,7 @@ import {
 
 const APPARMOR = 'container.apparmor.security.beta.kubernetes.io/';
 
-/** The type of a profile that isn't allowed. */
+/** Returns the profile's type if it is forbidden. */
 function forbiddenProfile({ appArmorProfile }: Partial<SecurityContext>): string | undefined {
   if (!appArmorProfile) return undefined;
   const type: string = appArmorProfile.type ?? '';

@@ -1,4 +1,4 @@
-/** Which settings of the kernel pods may change: those that concern nobody else on the node. */
+/** The Pod Security check for sysctls. Only safe ones, which affect no other pod on the node, are allowed. */
 import type { Check, PodCheckFunction } from './check.js';
 
 const SAFE = [

@@ -1,4 +1,4 @@
-/** Containers don't run as root. */
+/** Pod Security checks that containers do not run as root. */
 import { type Check, exceptInUserNamespace, type PodCheckFunction, named, namesOf, settersOf } from './check.js';
 
 const nonRoot: PodCheckFunction = (pod) => {

@@ -1,4 +1,7 @@
-/** What a pod does against a level of the Pod Security Standards, as a version of Kubernetes has it. A new check is a line in one of the tables below. */
+/**
+ * Evaluates a pod against one level and version of the Pod Security Standards. To add a check, add it to one of the
+ * lists in `CHECKS`.
+ */
 import type { KubeObject, PodTemplateSpec } from '../../schemas/meta/object.js';
 import { capabilityChecks } from './capabilities.js';
 import type { Check, CheckedPod, PodCheckFunction, Violation } from './check.js';
@@ -11,7 +14,7 @@ import { sysctlChecks } from './sysctls.js';
 import { userChecks } from './users.js';
 import { volumeChecks } from './volumes.js';
 
-/** In the order in which violations are told. */
+/** Sorted in the order in which violations are reported. */
 const CHECKS: readonly Check[] = [
   privilegeChecks,
   capabilityChecks,
@@ -29,7 +32,7 @@ function placeOf({ level, id }: Check): string {
   return `${level} ${id}`;
 }
 
-/** Later versions judge as this one does. */
+/** The last minor version that changed a check. Later versions behave the same. */
 const NEWEST = Math.max(...CHECKS.flatMap(({ since }) => since.map(([minor]) => minor)));
 
 const judges = new Map<string, readonly PodCheckFunction[]>();
@@ -51,7 +54,7 @@ function judgesAt(level: LevelVersion['level'], minor: number): readonly PodChec
   return judging.filter(({ id }) => !judging.some(({ replaces }) => replaces === id)).map(({ judge }) => judge);
 }
 
-/** `pod`: one, or a template of pods. */
+/** `pod` is a pod or a pod template. */
 export function violationsOf(pod: Pick<KubeObject, 'spec'> | PodTemplateSpec, against: LevelVersion): Violation[] {
   if (against.level === 'privileged') return [];
   const { spec = { containers: [] }, metadata } = pod as PodTemplateSpec;

@@ -1,4 +1,4 @@
-/** Which kinds of volumes pods may bring along. */
+/** Pod Security checks for volume types. */
 import type { Volume } from '../../schemas/meta/object.js';
 import { type Check, pluralize, type PodCheckFunction, listed, named, sortedUnique } from './check.js';
 
@@ -14,7 +14,7 @@ const ALLOWED = [
   'secret',
 ] as const;
 
-/** Of a volume that has several, the first counts. */
+/** If a volume has several types, the first one in this list is reported. */
 const RESTRICTED = [
   'hostPath',
   'gcePersistentDisk',

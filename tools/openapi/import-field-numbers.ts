@@ -1,7 +1,11 @@
 /**
- * Writes field-numbers.json anew: `node build/tools/openapi/import-field-numbers.js OUT API APIMACHINERY APIEXTENSIONS-APISERVER KUBE-AGGREGATOR`, after the build. The folders
- * are checkouts of github.com/kubernetes/api and so on at the version that we serve (Copyright The Kubernetes Authors, Apache-2.0), whose generated.proto
- * files say which number each field of the API has; only these numbers are taken. Prints where those files and our type table disagree. Run by hand, once per version.
+ * Regenerates field-numbers.json. Run it by hand after a build, once per Kubernetes version:
+ *
+ * `node build/tools/openapi/import-field-numbers.js OUT API APIMACHINERY APIEXTENSIONS-APISERVER KUBE-AGGREGATOR`
+ *
+ * The directories are checkouts of github.com/kubernetes/api and the other repositories at the served version
+ * (Copyright The Kubernetes Authors, Apache-2.0). Only the field numbers are taken from their generated.proto files.
+ * Differences between those files and the type table are printed.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +15,7 @@ import type { FieldShape, TypeShape } from '../../schemas/openapi/table.js';
 interface ProtoField {
   readonly name: string;
   readonly label: 'optional' | 'repeated' | 'map';
-  /** A scalar of protobuf, or the full name of a message. */
+  /** A protobuf scalar type, or the full name of a message. */
   readonly type: string;
   readonly number: string;
 }
@@ -20,7 +24,7 @@ type Messages = ReadonlyMap<string, readonly ProtoField[]>;
 
 const scalars = ['string', 'bytes', 'bool', 'int32', 'int64', 'double'];
 
-/** What each scalar of the type table is in protobuf; the rest is not looked at. */
+/** The protobuf type expected for each scalar type in the type table. */
 const expected: Readonly<Record<string, RegExp>> = {
   string: /^string$/,
   boolean: /^bool$/,
@@ -78,14 +82,17 @@ function agrees(field: ProtoField, shape: FieldShape): boolean {
   return shape.ref ? field.type === shape.ref : expected[shape.type ?? 'any']!.test(field.type);
 }
 
-/** These stand outside of the message, in the envelope. */
+/** These fields are in the envelope, not in the message. */
 const typeMeta = ['apiVersion', 'kind'];
 const complaints: string[] = [];
 
-/** The same in both: a few differ in case (uID, Webhooks) or in signs ($ref, x-kubernetes-validations). */
+/**
+ * Normalizes a field name for comparison. A few differ in case (uID, Webhooks) or punctuation ($ref,
+ * x-kubernetes-validations).
+ */
 const lettersOf = (name: string) => name.toLowerCase().replaceAll(/[^a-z0-9]/g, '');
 
-/** `name=1 hostPath=2.1 …`: a path of two numbers is a field of a message that JSON has no name for. */
+/** Returns `name=1 hostPath=2.1 …`. A path of two numbers is a field of a message that JSON inlines. */
 function numbersOf(schema: string, shape: TypeShape, messages: Messages): string {
   const found: string[] = [];
   const seen = new Set<string>();
@@ -113,7 +120,7 @@ const messages = readMessages(folders);
 const table = JSON.parse(loadArtifact('table.json').toString()) as Record<string, TypeShape>;
 const numbers: Record<string, string> = {};
 for (const [schema, shape] of Object.entries(table)) {
-  if (shape.gvk && shape.fields['items']) continue; // Lists are only read.
+  if (shape.gvk && shape.fields['items']) continue; // Lists never occur in request bodies.
   if (messages.has(schema) && !/\.v\d+(alpha|beta)\d+\./.test(schema))
     numbers[schema] = numbersOf(schema, shape, messages);
 }

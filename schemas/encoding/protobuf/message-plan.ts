@@ -1,4 +1,7 @@
-/** Messages of the wire as JSON objects of their types. Each type is compiled to a plan at its first use: what the type table and field-numbers.json say of it. */
+/**
+ * Decodes protobuf messages into JSON objects. On first use, each type is compiled to a plan from the type table and
+ * field-numbers.json.
+ */
 import { loadArtifact } from '../../openapi/load.js';
 import { zeroValues } from '../../openapi/scalars.js';
 import { type FieldShape, typeNamed } from '../../openapi/table.js';
@@ -10,13 +13,13 @@ import { wire, WireError, type WireReader } from './wire-reader.js';
 const JSON_SCHEMA = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps';
 
 type JsonObject = Record<string, unknown>;
-/** Reads one occurrence of a field into the object that has it. */
+/** Reads one occurrence of a field into its object. */
 type Take = (reader: WireReader, wireType: number, into: JsonObject) => void;
-/** Reads one value, which continues `before` if the same field was there already. */
+/** Reads one value, merging it into `before` if the field occurred earlier. */
 type ReadValue = (reader: WireReader, before: unknown) => unknown;
 
 interface Plan {
-  /** Go's name of the type, for errors. */
+  /** The Go type name, for errors. */
   readonly message: string;
   readonly fields: Map<number, Take>;
 }
@@ -29,12 +32,12 @@ function numbersOf(schema: string): string | undefined {
   return Object.hasOwn(numbers, schema) ? numbers[schema] : undefined;
 }
 
-/** Whether objects of this type (full definition name) have a form in protobuf: the stable types of Kubernetes do. */
+/** Whether the type (a full definition name) has a protobuf encoding. All stable Kubernetes types do. */
 export function hasMessage(schema: string): boolean {
   return numbersOf(schema) !== undefined;
 }
 
-/** Reads fields of a type until the reader's bound, into `into`. Unknown fields are passed over. Throws WireError. */
+/** Reads a message's fields into `into`, up to the reader's current limit. Skips unknown fields. Throws WireError. */
 export function readMessage(reader: WireReader, schema: string, into: JsonObject): JsonObject {
   return readFields(reader, planOf(schema), into);
 }
@@ -73,7 +76,7 @@ function compile(schema: string): Plan {
   return plan;
 }
 
-/** The plan of a message that JSON has no name for, whose fields belong to the object around it. */
+/** Returns the plan of an inlined message, whose fields belong to the enclosing JSON object. */
 function inlinedPlan(root: Plan, steps: readonly string[], inlined: Map<string, Plan>): Plan {
   if (steps.length === 0) return root;
   const key = steps.join('.');
@@ -109,7 +112,7 @@ function takeItem(name: string, field: FieldShape): Take {
     if (wireType === wanted) list.push(read(reader, undefined) ?? null);
     else if (wireType === wire.bytes) {
       reader.within(() => {
-        while (!reader.isAtEnd) list.push(read(reader, undefined)); // Numbers may come packed.
+        while (!reader.isAtEnd) list.push(read(reader, undefined)); // Numbers may be packed.
       });
     } else expectWire(wireType, wanted, name);
   };
@@ -139,7 +142,7 @@ function takeEntry(name: string, field: FieldShape): Take {
   };
 }
 
-/** A list among a map's values: a message of its own, whose field 1 has the items. All of these are strings. */
+/** A list in a map value is a wrapper message with the items in field 1. They are always strings. */
 function readItems(reader: WireReader, before: unknown): string[] {
   const items = (before ?? []) as string[];
   reader.within(() => {
@@ -166,13 +169,13 @@ function valueOf({ ref, type }: FieldShape, name: string): { wireType: number; r
   return { wireType: wire.bytes, read: (reader, before) => readObject(reader, ref, before) };
 }
 
-/** CustomResourceSubresourceStatus: that it is there is all it says. */
+/** CustomResourceSubresourceStatus has no fields; only its presence matters. */
 const emptyMessage = { wireType: wire.bytes, read: (reader: WireReader) => reader.bytes() && {} };
 
 const readObject = (reader: WireReader, schema: string, before: unknown): JsonObject =>
   reader.within(() => readFields(reader, planOf(schema), (before ?? {}) as JsonObject));
 
-/** Go names the field; that is the JSON name with a capital, but for a few initials. */
+/** The error uses the Go field name, which is the capitalized JSON name except for a few initialisms. */
 function expectWire(wireType: number, wanted: number, name: string): void {
   if (wireType === wanted) return;
   const goName = name.charAt(0).toUpperCase() + name.slice(1);

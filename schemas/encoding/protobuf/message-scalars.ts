@@ -1,4 +1,4 @@
-/** Single values of the wire as JSON has them, by the scalar types of the type table. */
+/** Decodes protobuf scalars to JSON values, for each scalar type in the type table. */
 import { ExactNumber } from '../../json/exact-number.js';
 import { parseJson } from '../parse-json.js';
 import type { ScalarType } from '../../openapi/table.js';
@@ -7,9 +7,9 @@ import { formatTime } from '../../meta/time.js';
 import { wire, WireError, type WireReader } from './wire-reader.js';
 
 export interface WireScalar {
-  /** What the tag of such a value must say. */
+  /** The wire type that the field's tag must have. */
   readonly wireType: number;
-  /** `undefined` for what Go encodes as null. Throws WireError. */
+  /** Returns undefined for values that Go encodes as null. Throws WireError. */
   readonly read: (reader: WireReader) => unknown;
 }
 
@@ -36,7 +36,10 @@ function int64(reader: WireReader): number | ExactNumber {
   return typeof value === 'number' ? value : new ExactNumber(String(value));
 }
 
-/** Calls back with the number and wire type of each field of a small message; where that reads nothing, the value is passed over. */
+/**
+ * Calls `take` with the number and wire type of each field in a small message. If it returns false, the field is
+ * skipped.
+ */
 function eachField(reader: WireReader, message: string, take: (number: number, type: number) => boolean): void {
   reader.within(() => {
     while (!reader.isAtEnd) {
@@ -76,10 +79,10 @@ function intOrString(reader: WireReader): number | string {
   return isString ? text : int;
 }
 
-/** The years that RFC 3339 can write, 1 to 9999, in seconds. */
+/** The years 1 to 9999, which RFC 3339 can represent, in Unix seconds. */
 const [secondsMin, secondsMax] = [-62_135_596_800, 253_402_300_799];
 
-/** An empty message is no time. `digits` of the fraction are kept. */
+/** An empty message is a null time. `digits` is the number of fractional digits to keep. */
 function time(reader: WireReader, digits: 0 | 6): string | undefined {
   let isEmpty = true;
   let seconds: number | bigint = 0;
@@ -102,7 +105,7 @@ function time(reader: WireReader, digits: 0 | 6): string | undefined {
   return `${text.slice(0, -1)}.${micros}Z`;
 }
 
-/** RawExtension and FieldsV1: JSON inside of a message. */
+/** RawExtension and FieldsV1 hold JSON inside a message. */
 function anyJson(reader: WireReader): unknown {
   let value: unknown;
   eachField(reader, 'RawExtension', (number, type) => {

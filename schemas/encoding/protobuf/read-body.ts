@@ -1,4 +1,6 @@
-/** Request bodies of `application/vnd.kubernetes.protobuf` to values: the same that the JSON of the same Go value would have given. */
+/**
+ * Decodes `application/vnd.kubernetes.protobuf` request bodies to the value that the same Go object would have as JSON.
+ */
 import { cannotBeHandled, unrecognized } from '../body-errors.js';
 import type { BodyType } from '../body-type.js';
 import type { BodyValue } from '../media-types.js';
@@ -6,25 +8,26 @@ import { withTypeMeta } from '../type-meta.js';
 import { readMessage } from './message-plan.js';
 import { wire, WireError, WireReader } from './wire-reader.js';
 
-/** `k8s` and a zero byte: what every such body begins with. */
+/** The prefix of every such body: `k8s` and a zero byte. */
 const magic = [0x6b, 0x38, 0x73, 0];
 const noBytes = new Uint8Array(0);
 
-/** runtime.Unknown, the message around the object's own. */
+/** runtime.Unknown, the message that wraps the object. */
 interface Envelope {
   readonly typeMeta: { apiVersion?: string; kind?: string };
   readonly raw: Uint8Array;
 }
 
-/** `type` must be one that hasMessage(). Throws BadRequestError for what can't be read or is of another type. */
+/** `hasMessage` must be true for the type. Throws BadRequestError for a malformed body or one of another type. */
 export function readProtobuf(bytes: Uint8Array, type: BodyType): BodyValue {
   const { typeMeta, raw } = envelopeOf(bytes, type);
-  const object = withTypeMeta({ ...typeMeta }, type); // Before the fields: another kind's bytes would make no sense.
+  const object = withTypeMeta({ ...typeMeta }, type); // Checked first: another kind's fields would be misread.
   try {
     return { value: readMessage(new WireReader(raw), type.schema, object), duplicates: [] };
   } catch (error) {
     if (error instanceof WireError) throw cannotBeHandled(object, type, error.message);
-    if (error instanceof RangeError) throw cannotBeHandled(object, type, 'exceeded max depth'); // Types that contain themselves.
+    // Some types are recursive.
+    if (error instanceof RangeError) throw cannotBeHandled(object, type, 'exceeded max depth');
     throw error;
   }
 }
@@ -60,7 +63,7 @@ function readEnvelope(reader: WireReader): Envelope {
   return { typeMeta, raw };
 }
 
-/** Empty ones are left out: they say nothing. */
+/** Empty values are treated as absent. */
 function readTypeMeta(reader: WireReader, into: Envelope['typeMeta']): void {
   while (!reader.isAtEnd) {
     const { number, type } = reader.tag('TypeMeta');

@@ -1,7 +1,9 @@
-/** JSONSchemaPropsOrArray, …OrBool and …OrStringArray: messages around what JSON has in their place. */
+/** Decodes the wrapper messages JSONSchemaPropsOrArray, …OrBool and …OrStringArray to their JSON values. */
 import { wire, WireError, type WireReader } from './wire-reader.js';
 
-/** `name` is the field's, which decides which of the three it is; `readSchema` reads a JSONSchemaProps, continuing one. */
+/**
+ * The field's `name` determines which of the three it is. `readSchema` reads a JSONSchemaProps into an existing object.
+ */
 export function readSchemaOrOther(reader: WireReader, name: string, readSchema: (before: object) => object): unknown {
   const isOrBool = name.startsWith('additional');
   const schemaNumber = isOrBool ? 2 : 1;

@@ -1,9 +1,12 @@
-/** Protobuf's wire format: tags, varints and lengths within the bounds of the message being read. Errors have the words of Kubernetes' Go decoders. */
+/**
+ * Reads protobuf's wire format: tags, varints and lengths, bounded by the current message. Error messages match those
+ * of Kubernetes' Go decoders.
+ */
 
 import { api } from '../../limits.js';
 import { bufferOf } from '../../meta/buffer-of.js';
 
-/** Bytes that are no message of the wanted type. */
+/** The bytes are not a valid message of the expected type. */
 export class WireError extends Error {}
 
 export const wire = { varint: 0, fixed64: 1, bytes: 2, groupStart: 3, groupEnd: 4, fixed32: 5 } as const;
@@ -18,9 +21,9 @@ export class WireReader {
   readonly #bytes: Buffer;
   #at = 0;
   #depth = 0;
-  /** Where the message that is being read ends. */
+  /** The end offset of the current message. */
   #end: number;
-  /** Halves of the varint read last, unsigned. */
+  /** The unsigned 32-bit halves of the last varint. */
   #low = 0;
   #high = 0;
 
@@ -33,7 +36,7 @@ export class WireReader {
     return this.#at >= this.#end;
   }
 
-  /** The number and wire type of the next field. `message` is for the errors. */
+  /** Reads the number and wire type of the next field. `message` is the type name for errors. */
   tag(message: string): { number: number; type: number } {
     this.#varint();
     const type = this.#low & 7;
@@ -56,7 +59,7 @@ export class WireReader {
     return this.#low | 0;
   }
 
-  /** Beyond 2^53 as a bigint. */
+  /** Returns a bigint beyond 2^53. */
   int64(): number | bigint {
     this.#varint();
     const value = (this.#high | 0) * two32 + this.#low;
@@ -68,7 +71,7 @@ export class WireReader {
     return this.#bytes.readDoubleLE(start);
   }
 
-  /** Bytes that are no UTF-8 become U+FFFD, as when Go encodes JSON. */
+  /** Invalid UTF-8 becomes U+FFFD, as when Go encodes JSON. */
   string(): string {
     return this.#text('utf8');
   }
@@ -82,12 +85,14 @@ export class WireReader {
     return this.#bytes.subarray(start, this.#at);
   }
 
-  /** Reads a length and bounds the reader to so many bytes while `read` runs, which must read to the end. */
+  /**
+   * Reads a length prefix, and limits the reader to that many bytes while `read` runs. `read` must consume them all.
+   */
   within<T>(read: () => T): T {
     const length = this.#length();
     const outer = this.#end;
     if (length > outer - this.#at) throw unexpectedEnd();
-    if (++this.#depth > api.anyDepthMax) throw new WireError('exceeded max depth'); // Schemas may contain schemas.
+    if (++this.#depth > api.anyDepthMax) throw new WireError('exceeded max depth'); // Schemas can be nested.
     this.#end = this.#at + length;
     const result = read();
     this.#end = outer;
@@ -95,7 +100,7 @@ export class WireReader {
     return result;
   }
 
-  /** Passes over the value of an unknown field. */
+  /** Skips the value of an unknown field. */
   skip(type: number, depth = 0): void {
     if (type === wire.varint) this.#varint();
     else if (type === wire.fixed64) this.#advance(8);
@@ -125,7 +130,7 @@ export class WireReader {
     return this.#high * two32 + this.#low;
   }
 
-  /** Returns where the passed bytes begin. */
+  /** Consumes `length` bytes and returns their start offset. */
   #advance(length: number): number {
     const start = this.#at;
     if (length > this.#end - start) throw unexpectedEnd();

@@ -1,4 +1,4 @@
-/** Bounds what aliases may make of a small text. Kubernetes' YAML library allows the same. */
+/** Limits how far aliases can expand a small document. The limits match those of Kubernetes' YAML library. */
 import { yaml } from '../../limits.js';
 import { yamlError } from './yaml-error.js';
 import type { YamlAlias, YamlNode } from './yaml-node.js';
@@ -8,7 +8,7 @@ export class AliasBudget {
   #nodes = 0;
   #aliased = 0;
 
-  /** Counts a node whose value is made. Throws YamlSyntaxError if too many come from aliases. */
+  /** Counts a decoded node. Throws YamlSyntaxError if too many nodes come from aliases. */
   count({ line }: YamlNode): void {
     this.#nodes++;
     if (this.#open.size === 0) return;
@@ -17,7 +17,7 @@ export class AliasBudget {
       throw yamlError(line, 'document contains excessive aliasing');
   }
 
-  /** Makes the value of what an alias names. Throws YamlSyntaxError if that contains the alias. */
+  /** Runs `make` to expand an alias. Throws YamlSyntaxError if the alias contains itself. */
   within<T>(alias: YamlAlias, make: () => T): T {
     if (this.#open.has(alias)) throw yamlError(alias.line, `anchor '${alias.name}' value contains itself`);
     this.#open.add(alias);
@@ -26,7 +26,7 @@ export class AliasBudget {
     return made;
   }
 
-  /** Nearly all nodes of a small text may come from aliases, but few of a large one. */
+  /** Nearly all nodes of a small document may come from aliases, but only a small share of a large one. */
   #most(): number {
     const { nodesSmall, nodesLarge, aliasedShareSmall, aliasedShareLarge } = yaml;
     const growth = Math.min(Math.max((this.#nodes - nodesSmall) / (nodesLarge - nodesSmall), 0), 1);

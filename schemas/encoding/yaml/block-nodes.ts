@@ -1,4 +1,4 @@
-/** Nodes that columns hold together: mappings and lists over several lines, and what is inside them. */
+/** Parses block nodes, whose structure is given by indentation. */
 import { blockText } from './block-text.js';
 import type { KeyStart } from './cursor.js';
 import { inlineNode } from './inline-nodes.js';
@@ -6,10 +6,10 @@ import { joined, readProperties, type Properties } from './node-properties.js';
 import type { NodeSource } from './node-source.js';
 import type { YamlMapping, YamlNode, YamlSequence } from './yaml-node.js';
 
-/** A list may begin in the column of the key that it belongs to. */
+/** As a mapping value, a sequence may start in the same column as its key. */
 type Place = 'value' | 'item';
 
-/** The node that begins at the next token, or an empty one if that token belongs to a collection outside. */
+/** Parses the node at the next token. Returns an empty node if that token belongs to an enclosing collection. */
 export function blockNode(source: NodeSource, place: Place, outer?: Properties): YamlNode {
   const { cursor } = source;
   const { line } = cursor;
@@ -23,7 +23,10 @@ export function blockNode(source: NodeSource, place: Place, outer?: Properties):
   return inlineOrMapping(source, place, outer);
 }
 
-/** Only what follows a node shows whether it is a key. `outer` stood in a line before, and is the mapping's then. */
+/**
+ * Only the token after a node shows whether it is a key. If it is, `outer`, from an earlier line, belongs to the
+ * mapping.
+ */
 function inlineOrMapping(source: NodeSource, place: Place, outer: Properties | undefined): YamlNode {
   const { cursor } = source;
   const { keyStart } = cursor;
@@ -52,7 +55,7 @@ function list(source: NodeSource, properties: Properties | undefined): YamlSeque
   });
 }
 
-/** As many items as there are in the column of the collection that is read. */
+/** Parses all items at the current indentation. */
 function listOf(source: NodeSource, properties: Properties | undefined): YamlSequence {
   const { cursor } = source;
   const line = properties?.line ?? cursor.line;
@@ -103,7 +106,7 @@ function entry(source: NodeSource): [key: YamlNode, value: YamlNode] {
   return [key, valueOf(source, false)];
 }
 
-/** `? key`, and `: value` in a line of its own. */
+/** Parses `? key`, with `: value` on a separate line. */
 function explicitEntry(source: NodeSource): [key: YamlNode, value: YamlNode] {
   const { cursor } = source;
   cursor.at++;
@@ -114,7 +117,7 @@ function explicitEntry(source: NodeSource): [key: YamlNode, value: YamlNode] {
   return [key, hasValue ? valueOf(source, true) : source.empty()];
 }
 
-/** Behind a colon. Directly behind that of a usual key, no collection may begin. */
+/** Parses the value after a colon. A block collection cannot start on the same line as an implicit key. */
 function valueOf(source: NodeSource, mayBeKey: boolean): YamlNode {
   source.cursor.at++;
   source.cursor.mayBeKey = mayBeKey;

@@ -1,7 +1,7 @@
-/** Texts of several lines after `|`, which keeps their line ends, or `>`, which makes spaces of them. */
+/** Parses block scalars: `|` keeps line breaks, and `>` folds them into spaces. */
 import type { Cursor } from './cursor.js';
 
-/** What stays of the line ends at the end of the text, and how far it is indented; then maybe a comment. */
+/** The chomping and indentation indicators, optionally followed by a comment. */
 const HEADER = /(?:([-+])([0-9])?|([0-9])([-+])?)?[ \t]*(?:#[^\n\u2028\u2029]*)?/y;
 
 export function blockText(cursor: Cursor): string {
@@ -26,7 +26,7 @@ function readLines(cursor: Cursor, isFolded: boolean, chomping: string | undefin
   let wasIndented = false;
   while (cursor.column === indent && cursor.char !== undefined) {
     const isIndented = cursor.isAtBlank;
-    // Lines that are indented further keep their line ends.
+    // More-indented lines keep their line breaks.
     const isJoined = isFolded && lineEnd === '\n' && !wasIndented && !isIndented;
     text += `${isJoined ? (ends === '' ? ' ' : '') : lineEnd}${ends}${cursor.restOfLine()}`;
     wasIndented = isIndented;
@@ -37,7 +37,10 @@ function readLines(cursor: Cursor, isFolded: boolean, chomping: string | undefin
   return chomping === '+' ? text + lineEnd + ends : text + lineEnd;
 }
 
-/** Goes to the next line that has a text, as far as it is indented. Without a given indentation, the first such line decides. */
+/**
+ * Skips empty lines and the indentation of the next non-empty one. Without a `given` indentation, that line determines
+ * it.
+ */
 function emptyLines(cursor: Cursor, given: number | undefined): { indent: number; ends: string } {
   let ends = '';
   let widest = 0;

@@ -1,7 +1,9 @@
-/** A place in a YAML text, with what gives such a text its structure: line, column, and whether a key may begin here. */
+/**
+ * A position in YAML text, with the state that determines structure: line, column, and whether a key may start here.
+ */
 import { yamlError } from './yaml-error.js';
 
-/** Where a key began that has no `?` before it. */
+/** The start position of an implicit key (one without `?`). */
 export interface KeyStart {
   readonly at: number;
   readonly line: number;
@@ -9,24 +11,27 @@ export interface KeyStart {
   readonly mayBeKey: boolean;
 }
 
-/** A key without `?` must end on its line, and after at most so many characters (YAML 1.1). */
+/** An implicit key must fit on one line and have at most this many characters (YAML 1.1). */
 const KEY_LENGTH_MAX = 1024;
-/** The last two are line ends of YAML 1.1 that stay as they are inside texts. */
+/** U+2028 and U+2029 are YAML 1.1 line breaks that are preserved inside scalars. */
 const LINE_END = /[\n\u2028\u2029]/g;
 const isLineEnd = (char: string | undefined): boolean => char === '\n' || char === '\u2028' || char === '\u2029';
 
 export class Cursor {
   at = 0;
   line: number;
-  /** The column of the innermost block collection; -1 outside of any. */
+  /** The column of the innermost block collection; -1 at the top level. */
   indent = -1;
-  /** How many brackets are open. Inside of them, columns mean nothing. */
+  /** The nesting depth of flow collections. Indentation is not significant inside them. */
   brackets = 0;
-  /** Keys without `?` begin at the start of a line, or directly after `-` and `?`; in brackets, after a bracket or comma. */
+  /**
+   * An implicit key can start at the beginning of a line, after `-` or `?`, and in flow context after a bracket or
+   * comma.
+   */
   mayBeKey = true;
   #lineStart = 0;
 
-  /** `firstLine` is for errors; it counts from 1. */
+  /** `firstLine` is the 1-based number of the text's first line, for errors. */
   constructor(
     readonly text: string,
     private readonly firstLine = 1,
@@ -52,18 +57,18 @@ export class Cursor {
     return char === ' ' || char === '\t';
   }
 
-  /** At a blank, a line end or the end of the text; `ahead` looks further. */
+  /** Whether the character `ahead` positions on is whitespace, a line break or the end of the text. */
   isAtGap(ahead = 0): boolean {
     const char = this.text[this.at + ahead];
     return char === ' ' || char === '\t' || char === undefined || isLineEnd(char);
   }
 
-  /** `-`, `?` and `:` mean something only with a gap behind them. */
+  /** `-`, `?` and `:` are indicators only if whitespace follows. */
   isAtIndicator(indicator: string): boolean {
     return this.char === indicator && this.isAtGap(1);
   }
 
-  /** At the end of the text, or at a line that separates documents. */
+  /** Whether the cursor is at the end of the text or at a document marker. */
   get isAtEnd(): boolean {
     return this.char === undefined || this.isAtSeparator('---') || this.isAtSeparator('...');
   }
@@ -77,7 +82,7 @@ export class Cursor {
     return { at, line, column, mayBeKey };
   }
 
-  /** Is what began there a key, if a colon follows here? */
+  /** Whether the text since the given start can be an implicit key, if a colon follows here. */
   endsKey({ at, line, mayBeKey }: KeyStart): boolean {
     return mayBeKey && line === this.line && this.at - at <= KEY_LENGTH_MAX;
   }
@@ -88,7 +93,7 @@ export class Cursor {
     return true;
   }
 
-  /** Reads what a sticky pattern matches here. */
+  /** Consumes a match of a sticky pattern at the current position. */
   match(pattern: RegExp): RegExpExecArray | null {
     pattern.lastIndex = this.at;
     const found = pattern.exec(this.text);
@@ -96,7 +101,7 @@ export class Cursor {
     return found;
   }
 
-  /** Reads up to the next match of a global pattern, or to the end of the text. */
+  /** Consumes text up to the next match of a global pattern, or to the end. */
   until(pattern: RegExp): string {
     const start = this.at;
     pattern.lastIndex = start;
@@ -108,7 +113,7 @@ export class Cursor {
     return this.until(LINE_END);
   }
 
-  /** Goes to the next line. Answers what ended this one; '' at the end of the text. */
+  /** Consumes the line break and returns it; '' at the end of the text. */
   nextLine(): string {
     const { char = '' } = this;
     if (char === '') return '';
@@ -117,7 +122,7 @@ export class Cursor {
     return char;
   }
 
-  /** Goes over blanks, comments and line ends. A tab can't stand before a key. */
+  /** Skips whitespace, comments and line breaks. A tab is not allowed before a key. */
   toToken(): void {
     for (;;) {
       while (this.char === ' ' || (this.char === '\t' && (this.brackets > 0 || !this.mayBeKey))) this.at++;
@@ -128,7 +133,10 @@ export class Cursor {
     }
   }
 
-  /** Texts that were copied from web pages have blanks that are none, which shows only in a later line. */
+  /**
+   * Text copied from web pages often contains no-break spaces, which cause errors on later lines, so the message points
+   * them out.
+   */
   fail(problem: string, line = this.line): never {
     const oddBlank = this.text.search(/:\u00a0|^ *\u00a0/m);
     const where = this.firstLine + this.text.slice(0, oddBlank).split('\n').length - 1;

@@ -1,13 +1,15 @@
-/** The text in the bytes of a file or a body: UTF-8, or UTF-16 with a byte-order mark. */
+/** Decodes a file or request body as UTF-8, or as UTF-16 if it has a byte order mark. */
 import { yamlError } from './yaml-error.js';
 
-/** They are all the same to YAML 1.1, which turns them into a line feed inside texts, too. */
+/** YAML 1.1 normalizes all of these to a line feed, including inside scalars. */
 const LINE_ENDS = /\r\n?|\u0085/g;
-/** A file that was joined from others has such marks at the beginning of later lines. */
+/** Concatenated files can have byte order marks at the start of later lines. */
 const BYTE_ORDER_MARKS = /^\ufeff/gm;
 const REPLACEMENT = '\ufffd';
 
-/** Every line ends with a line feed, and no byte-order mark is left. Throws YamlSyntaxError, with the line, for any other encoding. */
+/**
+ * Normalizes line breaks and removes byte order marks. Throws YamlSyntaxError, with the line, for an invalid encoding.
+ */
 export function decodeText(bytes: Uint8Array): string {
   return decoded(bytes).replace(LINE_ENDS, '\n').replace(BYTE_ORDER_MARKS, '');
 }

@@ -1,4 +1,4 @@
-/** What stands behind a backslash in a text in double quotes. */
+/** Parses the escape sequence after a backslash in a double-quoted scalar. */
 import type { Cursor } from './cursor.js';
 import { lineEnds } from './gap-text.js';
 

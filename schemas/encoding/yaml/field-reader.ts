@@ -1,4 +1,7 @@
-/** Reads a document that people wrote: what is not known or of the wrong type is a problem with its path, in Kubernetes' words. */
+/**
+ * Reads the fields of a hand-written document. Unknown fields and wrong types are collected as problems with their
+ * paths, in Kubernetes' wording.
+ */
 import type { FieldError } from '../../errors.js';
 import { typeInvalid } from '../../meta/field-errors.js';
 
@@ -13,12 +16,12 @@ export class FieldReader {
     this.problems.push(problem);
   }
 
-  /** Answers nothing, for readers that end with it. */
+  /** Returns undefined, so that a reader can return the call's result. */
   refuse(...errors: readonly FieldError[]): undefined {
     for (const { field, message } of errors) this.say(`${field}: ${message}`);
   }
 
-  /** Empty where there is none. `known`: the names that it may have. */
+  /** Returns an empty object for an absent value. `known` lists the allowed field names. */
   fields(value: unknown, path: string, known: readonly string[]): Fields {
     if (value === undefined || value === null) return {};
     if (typeof value !== 'object' || Array.isArray(value)) {

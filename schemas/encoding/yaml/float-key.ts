@@ -1,4 +1,4 @@
-/** How Kubernetes' YAML library writes a floating-point number that is a key: as short as 32 bits allow, in Go's format. */
+/** Formats a float used as a map key like Kubernetes' YAML library: Go's shortest representation of a float32. */
 export function floatKey(value: number): string {
   const single = Math.fround(value);
   if (Number.isNaN(single)) return '.nan';

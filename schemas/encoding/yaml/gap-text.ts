@@ -1,7 +1,10 @@
-/** Blanks and line ends inside a text. */
+/** Line folding: whitespace and line breaks inside a scalar. */
 import type { Cursor } from './cursor.js';
 
-/** What they are worth: one line end is a space, whatever blanks are around it, and each further one stays. `indent` is for lines after the first. */
+/**
+ * Consumes whitespace and returns its folded value: a single line break becomes a space, and further ones are kept.
+ * `indent` is the minimum indentation of continuation lines.
+ */
 export function gapText(cursor: Cursor, indent: number): string {
   const start = cursor.at;
   while (cursor.isAtBlank) cursor.at++;
@@ -11,7 +14,7 @@ export function gapText(cursor: Cursor, indent: number): string {
   return first === '\n' ? more || ' ' : first + more;
 }
 
-/** Goes over all of them, and answers the line ends. */
+/** Consumes whitespace and line breaks, and returns the line breaks. */
 export function lineEnds(cursor: Cursor, indent: number): string {
   let ends = '';
   for (;;) {

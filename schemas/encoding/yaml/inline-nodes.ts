@@ -1,4 +1,4 @@
-/** Nodes that don't depend on their column: texts, aliases, and collections in brackets. */
+/** Parses flow nodes, which do not depend on indentation: scalars, aliases and bracketed collections. */
 import { plainText, quotedText } from './inline-text.js';
 import { readName, readProperties, type Properties } from './node-properties.js';
 import type { NodeSource } from './node-source.js';
@@ -6,7 +6,7 @@ import type { YamlMapping, YamlNode, YamlSequence } from './yaml-node.js';
 
 const NEVER_PLAIN = /[ \t\n\u2028\u2029,[\]{}#&*!|>'"%@`]/;
 
-/** Undefined if no such node begins here. */
+/** Returns undefined if no flow node starts here. */
 export function inlineNode(source: NodeSource, properties: Properties | undefined): YamlNode | undefined {
   const { cursor } = source;
   const { line } = cursor;
@@ -38,7 +38,7 @@ function sequence(source: NodeSource, properties: Properties | undefined): YamlS
   const node: YamlSequence = source.named({ kind: 'sequence', items: [], line }, properties);
   inBrackets(source, ']', () => {
     const [key, value] = entry(source);
-    // `[a: b]` has a mapping of one entry.
+    // `[a: b]` contains a mapping with one entry.
     node.items.push(value ? { kind: 'mapping', entries: [[key, value]], line: key.line } : key);
   });
   return node;
@@ -54,7 +54,7 @@ function mapping(source: NodeSource, properties: Properties | undefined): YamlMa
   return node;
 }
 
-/** Calls `read` for what is between commas. */
+/** Calls `read` for each comma-separated entry. */
 function inBrackets(source: NodeSource, end: string, read: () => void): void {
   const { cursor } = source;
   cursor.at++;
@@ -79,7 +79,7 @@ function takeEnd({ cursor }: NodeSource, end: string): boolean {
   return cursor.take(end);
 }
 
-/** A node, and what stands behind its colon if it has one. */
+/** Parses a node, and its value if a colon follows. */
 function entry(source: NodeSource): [key: YamlNode, value: YamlNode | undefined] {
   const { cursor } = source;
   const { keyStart } = cursor;

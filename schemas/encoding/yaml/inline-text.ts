@@ -1,4 +1,4 @@
-/** Texts that are written in a line and may go on in the next: plain and quoted ones. */
+/** Parses plain and quoted scalars, which may continue over several lines. */
 import type { Cursor } from './cursor.js';
 import { escapedText } from './escaped-text.js';
 import { gapText } from './gap-text.js';
@@ -6,7 +6,10 @@ import { gapText } from './gap-text.js';
 const PLAIN_END = /[ \t\n\u2028\u2029]|:(?=[ \t\n\u2028\u2029]|$)/g;
 const PLAIN_END_IN_BRACKETS = /[ \t\n\u2028\u2029,?[\]{}]|:(?=[ \t\n\u2028\u2029]|$)/g;
 
-/** A text without quotes. It ends before `: ` and ` #`, before a line that isn't indented enough, and in brackets before whatever structures them. */
+/**
+ * Parses a plain scalar. It ends before `: `, ` #` or a line with too little indentation, and in flow context also
+ * before a flow indicator.
+ */
 export function plainText(cursor: Cursor): string {
   const isInBrackets = cursor.brackets > 0;
   let text = '';
@@ -30,7 +33,7 @@ export function plainText(cursor: Cursor): string {
 const SINGLE_QUOTED_END = /[ \t\n\u2028\u2029']/g;
 const DOUBLE_QUOTED_END = /[ \t\n\u2028\u2029"\\]/g;
 
-/** A text in single or double quotes. */
+/** Parses a single-quoted or double-quoted scalar. */
 export function quotedText(cursor: Cursor): string {
   const isSingle = cursor.take("'");
   if (!isSingle) cursor.take('"');
@@ -46,6 +49,6 @@ export function quotedText(cursor: Cursor): string {
     else break;
   }
   cursor.mayBeKey = false;
-  // Characters beyond U+FFFF may be written as two escapes, as in JSON.
+  // Characters beyond U+FFFF may be written as an escaped surrogate pair, as in JSON.
   return text.isWellFormed() ? text : cursor.fail('found invalid Unicode character escape code');
 }

@@ -1,8 +1,8 @@
-/** What may stand before a node: `&anchor`, by which aliases name it, and `!tag`, which says what it is. */
+/** Parses node properties: the `&anchor` that aliases refer to, and the `!tag` that specifies the type. */
 import type { Cursor } from './cursor.js';
 
 export interface Properties {
-  /** Where the first of them is. */
+  /** The line of the first property. */
   readonly line: number;
   readonly anchor?: string;
   /** `tag:yaml.org,2002:int` for `!!int`. */
@@ -12,7 +12,10 @@ export interface Properties {
 const NAME = /[&*]([\w-]+)(?=[ \t\n\u2028\u2029?:,\]}%@`]|$)/y;
 const TAG = /!(?:<([^>\s]+)>|(!?(?:[\w;/?:@&=+$,.!~*'()[\]-]|%[\da-fA-F]{2})*))(?=[ \t\n\u2028\u2029]|$)/y;
 
-/** Undefined if there are none. Goes on to the next token, but reads no properties of another line: outside of brackets they are a key's. */
+/**
+ * Returns undefined if there are none. Advances to the next token, but in block context does not read properties on a
+ * later line, because those belong to a key.
+ */
 export function readProperties(cursor: Cursor): Properties | undefined {
   const { line } = cursor;
   let properties: Properties | undefined;
@@ -25,7 +28,7 @@ export function readProperties(cursor: Cursor): Properties | undefined {
   return properties;
 }
 
-/** Those of a node that began in another line. A node has one anchor and one tag. */
+/** Merges two sets of properties. A node can have only one anchor and one tag. */
 export function joined(
   cursor: Cursor,
   first: Properties | undefined,
@@ -36,7 +39,7 @@ export function joined(
   return { ...second, ...first };
 }
 
-/** The name behind `&` or `*`. */
+/** Reads the name after `&` or `*`. */
 export function readName(cursor: Cursor): string {
   return cursor.match(NAME)?.[1] ?? cursor.fail('did not find expected alphabetic or numeric character');
 }

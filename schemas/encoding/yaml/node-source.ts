@@ -1,4 +1,4 @@
-/** The text that nodes are read from, and the names that they were given so far. */
+/** The parser state: the cursor, and the anchors defined so far. */
 import { api } from '../../limits.js';
 import { Cursor } from './cursor.js';
 import { joined, type Properties } from './node-properties.js';
@@ -13,19 +13,19 @@ export class NodeSource {
     this.cursor = new Cursor(text, firstLine);
   }
 
-  /** Gives a node its anchor, if it has one. */
+  /** Registers the node's anchor, if it has one. */
   named<N extends YamlNode>(node: N, properties: Properties | undefined): N {
     if (properties?.anchor !== undefined) this.#anchors.set(properties.anchor, node);
     return node;
   }
 
-  /** `line` is where the text begins. */
+  /** `line` is where the scalar starts. */
   scalar(text: string, isPlain: boolean, line: number, properties: Properties | undefined): YamlScalar {
     const { tag } = properties ?? {};
     return this.named({ kind: 'scalar', text, isPlain, tag, line: properties?.line ?? line }, properties);
   }
 
-  /** A node whose anchor or tag may also stand in a line before it. */
+  /** Applies the `outer` properties, from an earlier line, to a node. */
   withMore(node: YamlNode, own: Properties | undefined, outer: Properties | undefined): YamlNode {
     if (!outer) return node;
     if (node.kind === 'alias') this.cursor.fail('did not find expected node content');
@@ -34,7 +34,7 @@ export class NodeSource {
     return this.named(node, outer);
   }
 
-  /** What is there where nothing is written. */
+  /** Creates the node for an omitted value. */
   empty(properties?: Properties, line = this.cursor.line): YamlScalar {
     return this.scalar('', true, line, properties);
   }
@@ -45,7 +45,7 @@ export class NodeSource {
     return { kind: 'alias', name, target, line: this.cursor.line };
   }
 
-  /** Reads what is inside a collection. */
+  /** Runs `read` for the content of a collection, enforcing the depth limit. */
   within<T>(read: () => T): T {
     if (++this.#depth > api.anyDepthMax) this.cursor.fail(`exceeded max depth of ${api.anyDepthMax}`);
     const inner = read();

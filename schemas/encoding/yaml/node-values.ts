@@ -1,4 +1,4 @@
-/** The values of nodes in JSON's terms, as Kubernetes' YAML library makes them of a text. */
+/** Converts YAML nodes to JSON values, as Kubernetes' YAML library does. */
 import { ExactNumber } from '../../json/exact-number.js';
 import { type JsonObject, setOwn } from '../../patch/json-value.js';
 import { AliasBudget } from './alias-budget.js';
@@ -11,11 +11,11 @@ const MERGE = '<<';
 const MERGE_TAG = 'tag:yaml.org,2002:merge';
 
 export class NodeValues {
-  /** Of keys that came again, as Go words it: `line 3: key "a" already set in map`. The last value holds. */
+  /** Go's messages for duplicate keys: `line 3: key "a" already set in map`. The last value wins. */
   readonly duplicates: string[] = [];
   readonly #budget = new AliasBudget();
 
-  /** In the fields that `texts` names, and inside of them, keys and values without quotes stay as they are written. */
+  /** In and under the fields named in `texts`, plain keys and values stay strings as written. */
   constructor(private readonly texts: ReadonlySet<string>) {}
 
   valueOf(node: YamlNode, isText = false): unknown {
@@ -46,7 +46,7 @@ export class NodeValues {
     return object;
   }
 
-  /** What a merge brings takes the place of what was there, and gives way to what follows. */
+  /** Merged entries override earlier ones, and are overridden by later ones. */
   #merge(object: JsonObject, node: YamlNode, isText: boolean): void {
     this.#budget.count(node);
     const target = node.kind === 'alias' ? node.target : node;
@@ -60,7 +60,7 @@ export class NodeValues {
     } else throw yamlError(node.line, 'map merge requires map or sequence of maps as the value');
   }
 
-  /** The name of a key, and how Go would show it. */
+  /** Returns the key as a string, and as Go prints it in errors. */
   #keyOf(node: YamlNode, isText: boolean): [name: string, shown: string] {
     this.#budget.count(node);
     const target = node.kind === 'alias' ? node.target : node;

@@ -1,4 +1,4 @@
-/** YAML as Kubernetes reads it. */
+/** Parses YAML as Kubernetes does. */
 import type { ParsedText } from '../../json/slow-json.js';
 import { blockNode } from './block-nodes.js';
 import { decodeText } from './decode-text.js';
@@ -7,16 +7,21 @@ import { NodeValues } from './node-values.js';
 import { YamlSyntaxError, yamlError } from './yaml-error.js';
 import type { YamlNode } from './yaml-node.js';
 
-/** All that YAML 1.1 doesn't allow. */
+/** The characters that YAML 1.1 forbids. */
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]/;
 const DIRECTIVE = /%YAML[ \t]+(\d+\.\d+)[ \t]*(?:#.*)?(?=\n|$)/y;
 const none: ReadonlySet<string> = new Set();
 
-/** The first document of a body; null if there is none. Duplicates are whole sentences here. Throws YamlSyntaxError. */
+/**
+ * Parses the first document of a body; null if there is none. `duplicates` holds complete messages. Throws
+ * YamlSyntaxError.
+ */
 export const parseYaml = (bytes: Uint8Array): ParsedText => parseYamlText(decodeText(bytes));
 
-/** The first document of a text as `decodeText` gives it. `texts`: see NodeValues. Lines of errors count from `firstLine`. */
+/**
+ * Parses the first document of text from `decodeText`. For `texts`, see NodeValues. Line numbers start at `firstLine`.
+ */
 export function parseYamlText(text: string, texts: ReadonlySet<string> = none, firstLine = 1): ParsedText {
   const control = text.search(CONTROL);
   if (control >= 0)
@@ -26,7 +31,7 @@ export function parseYamlText(text: string, texts: ReadonlySet<string> = none, f
     const value = values.valueOf(documentNode(new NodeSource(text, firstLine)));
     return { value, duplicates: values.duplicates };
   } catch (error) {
-    if (error instanceof RangeError) throw new YamlSyntaxError('yaml: exceeded max depth'); // Aliases inside of aliases.
+    if (error instanceof RangeError) throw new YamlSyntaxError('yaml: exceeded max depth'); // Deeply nested aliases.
     throw error;
   }
 }

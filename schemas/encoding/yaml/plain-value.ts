@@ -1,10 +1,13 @@
-/** What a text without quotes stands for, by the rules of Kubernetes' YAML library: YAML 1.1, but `22:30` and dates stay texts. */
+/**
+ * Resolves the type of a plain scalar like Kubernetes' YAML library: YAML 1.1, except that `22:30` and dates stay
+ * strings.
+ */
 import { type ExactNumber, wholeNumber } from '../../json/exact-number.js';
 
 export type PlainValue =
   | { readonly type: 'null'; readonly value: null }
   | { readonly type: 'bool'; readonly value: boolean }
-  /** `uint` is beyond what a signed number of 64 bits holds. */
+  /** `uint` is for values beyond int64. */
   | { readonly type: 'int' | 'uint' | 'float'; readonly value: number | ExactNumber }
   | { readonly type: 'str'; readonly value: string };
 
@@ -39,7 +42,7 @@ export function plainValue(text: string): PlainValue {
 
 function numberOf(text: string): PlainValue | undefined {
   if (SHORT.test(text)) return { type: 'int', value: Number(text) };
-  // After a point at the beginning, underscores must stand between digits.
+  // If the number starts with a dot, underscores must be between digits.
   if (text.startsWith('.') && ODD_UNDERSCORE.test(text)) return undefined;
   const digits = text.replaceAll('_', '');
   const whole = wholeOf(digits);
@@ -48,13 +51,15 @@ function numberOf(text: string): PlainValue | undefined {
   return Number.isFinite(value) ? { type: 'float', value } : undefined;
 }
 
-/** 64 binary digits, and zeros before them. Making large integers of long texts takes time. */
+/** Enough for 64 binary digits with leading zeros. Converting longer text to a bigint would be slow. */
 const WHOLE_LENGTH_MAX = 100;
 const INT64_MIN = -(2n ** 63n);
 const INT64_MAX = 2n ** 63n - 1n;
 const UINT64_MAX = 2n ** 64n - 1n;
 
-/** Undefined for what 64 bits can't hold, too: decimal ones are floats then, and others texts. */
+/**
+ * Also returns undefined on 64-bit overflow. Such a number is then a float if it is decimal, and a string otherwise.
+ */
 function wholeOf(digits: string): PlainValue | undefined {
   const found = digits.length <= WHOLE_LENGTH_MAX ? WHOLE.exec(digits) : null;
   if (!found) return undefined;

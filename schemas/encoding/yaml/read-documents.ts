@@ -1,4 +1,4 @@
-/** Files with any number of documents, as kubectl reads them: YAML between lines of `---`, or JSON values one after the other. */
+/** Reads multi-document files as kubectl does: YAML separated by `---`, or concatenated JSON values. */
 import { parseJson } from '../parse-json.js';
 import { JsonSyntaxError, parseNextValue, type ParsedText } from '../../json/slow-json.js';
 import { decodeText } from './decode-text.js';
@@ -10,7 +10,7 @@ interface Part {
   readonly firstLine: number;
 }
 
-/** Without empty documents. `texts`: see NodeValues. Throws YamlSyntaxError, with the line of the file. */
+/** Skips empty documents. For `texts`, see NodeValues. Throws YamlSyntaxError with the line number in the file. */
 export function readDocuments(bytes: Uint8Array, texts?: ReadonlySet<string>): ParsedText[] {
   const text = decodeText(bytes);
   return partsOf(text.endsWith('\n') ? text : `${text}\n`)
@@ -36,7 +36,7 @@ function partsOf(text: string): Part[] {
 
 const linesIn = (text: string): number => text.split('\n').length - 1;
 
-/** What begins with a brace is JSON if it can be. */
+/** A document that starts with a brace is tried as JSON first. */
 function valuesIn({ text, firstLine }: Part, texts: ReadonlySet<string> | undefined): ParsedText[] {
   if (!text.trimStart().startsWith('{')) return [parseYamlText(text, texts, firstLine)];
   try {
@@ -47,7 +47,7 @@ function valuesIn({ text, firstLine }: Part, texts: ReadonlySet<string> | undefi
   }
 }
 
-/** JSON values one after the other. Behind the first, YAML may follow without a separator. */
+/** Parses concatenated JSON values. YAML may follow the first one without a separator. */
 function severalIn({ text, firstLine }: Part, texts: ReadonlySet<string> | undefined): ParsedText[] {
   const values: ParsedText[] = [];
   for (let at = 0; (at += text.slice(at).search(/\S|$/)) < text.length; ) {

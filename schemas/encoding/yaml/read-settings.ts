@@ -1,10 +1,10 @@
-/** Configuration files of our own: one document, in which each field is there once. */
+/** Reads Troupe's own configuration files: a single document without duplicate fields. */
 import { readDocuments } from './read-documents.js';
 import { YamlSyntaxError } from './yaml-error.js';
 
 /**
- * Null for an empty file. In the fields that `texts` names, `yes` and `1.10` are texts as they are written. Throws YamlSyntaxError, whose message is one
- * line.
+ * Returns null for an empty file. In the fields named in `texts`, values such as `yes` and `1.10` stay strings. Throws
+ * YamlSyntaxError with a one-line message.
  */
 export function readSettings(file: Uint8Array | string, texts: readonly string[] = []): unknown {
   const [first, ...more] = readDocuments(typeof file === 'string' ? Buffer.from(file) : file, new Set(texts));

@@ -1,4 +1,4 @@
-/** The value of a text, with or without a tag such as `!!int`. */
+/** Resolves the value of a scalar, honoring a tag such as `!!int`. */
 import { type PlainValue, plainValue } from './plain-value.js';
 import { yamlError } from './yaml-error.js';
 import type { YamlScalar } from './yaml-node.js';
@@ -6,7 +6,7 @@ import type { YamlScalar } from './yaml-node.js';
 const STANDARD = 'tag:yaml.org,2002:';
 const DATE = /^\d{4}-\d{1,2}-\d{1,2}(?:$|[Tt ]\d)/;
 
-/** Throws YamlSyntaxError for a text that is not what its tag says. Tags that nobody knows mean nothing. */
+/** Throws YamlSyntaxError if the text does not match its tag. Unknown tags are ignored. */
 export function scalarValue({ text, isPlain, tag, line }: YamlScalar): PlainValue {
   if (tag === undefined) return isPlain ? plainValue(text) : { type: 'str', value: text };
   const wanted = tag.startsWith(STANDARD) ? tag.slice(STANDARD.length) : '';

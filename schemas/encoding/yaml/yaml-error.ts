@@ -1,6 +1,6 @@
-/** Text that is no YAML. The message is like that of Kubernetes' own parser: `yaml: line 3: did not find expected key`. */
+/** Malformed YAML. Messages resemble those of Kubernetes' parser: `yaml: line 3: did not find expected key`. */
 export class YamlSyntaxError extends SyntaxError {}
 
-/** `line` counts from 1. */
+/** `line` is 1-based. */
 export const yamlError = (line: number, problem: string): YamlSyntaxError =>
   new YamlSyntaxError(`yaml: line ${line}: ${problem}`);

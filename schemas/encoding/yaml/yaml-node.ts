@@ -1,18 +1,18 @@
-/** What a YAML text consists of, before anything is known of its values. */
+/** The syntax tree of a YAML document, before scalars are resolved to values. */
 
 export type YamlNode = YamlScalar | YamlSequence | YamlMapping | YamlAlias;
 
 interface Placed {
-  /** Where it begins; counts from 1. */
+  /** The 1-based line on which the node starts. */
   readonly line: number;
 }
 
 export interface YamlScalar extends Placed {
   readonly kind: 'scalar';
   readonly text: string;
-  /** Without quotes, so that it may be a number, a boolean or null. */
+  /** Unquoted, so it may resolve to a number, a boolean or null. */
   readonly isPlain: boolean;
-  /** `tag:yaml.org,2002:int` for `!!int`. Known last if it stands in a line before the text. */
+  /** `tag:yaml.org,2002:int` for `!!int`. Set afterwards if the tag is on an earlier line than the text. */
   tag: string | undefined;
 }
 
