@@ -105,17 +105,20 @@ function numbersOf(schema: string, shape: TypeShape, messages: Messages): string
         found.push(`${name}=${prefix}${field.number}`);
         seen.add(name);
       } else if (!known && messages.has(field.type)) take(field.type, `${prefix}${field.number}.`);
-      else complaints.push(`${schema}.${field.name}: ${field.label} ${field.type}, here ${JSON.stringify(known)}`);
+      else
+        complaints.push(
+          `${schema}.${field.name}: ${field.label} ${field.type} in the proto file, but ${JSON.stringify(known)} in the type table`,
+        );
     }
   };
   take(schema, '');
   for (const name in shape.fields)
-    if (!seen.has(name) && !typeMeta.includes(name)) complaints.push(`${schema}.${name}: no number`);
+    if (!seen.has(name) && !typeMeta.includes(name)) complaints.push(`${schema}.${name}: no field number found`);
   return found.join(' ');
 }
 
 const [out, ...folders] = process.argv.slice(2);
-if (!out || folders.length === 0) throw new Error('usage: import-field-numbers OUT FOLDER...');
+if (!out || folders.length === 0) throw new Error('usage: import-field-numbers OUT DIRECTORY...');
 const messages = readMessages(folders);
 const table = JSON.parse(loadArtifact('table.json').toString()) as Record<string, TypeShape>;
 const numbers: Record<string, string> = {};

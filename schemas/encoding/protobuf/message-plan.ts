@@ -64,7 +64,7 @@ function planOf(schema: string): Plan {
 function compile(schema: string): Plan {
   const shapes = typeNamed(schema)?.fields;
   const text = numbersOf(schema);
-  if (!shapes || text === undefined) throw new Error(`no message ${schema}`);
+  if (!shapes || text === undefined) throw new Error(`type ${schema} has no protobuf field numbers`);
   const plan: Plan = { message: schema.slice(schema.lastIndexOf('.') + 1), fields: new Map() };
   const inlined = new Map<string, Plan>();
   for (const entry of text.split(' ').filter(Boolean)) {

@@ -21,7 +21,7 @@ function decoded(bytes: Uint8Array): string {
   } catch {
     const text = new TextDecoder(encoding).decode(bytes);
     const line = text.slice(0, text.indexOf(REPLACEMENT)).split(/\r\n?|\n/).length;
-    throw yamlError(line, `found bytes that are not ${encoding.toUpperCase()}: save the text as UTF-8`);
+    throw yamlError(line, `invalid ${encoding.toUpperCase()} bytes: save the file as UTF-8`);
   }
 }
 

@@ -64,7 +64,7 @@ export class NodeValues {
   #keyOf(node: YamlNode, isText: boolean): [name: string, shown: string] {
     this.#budget.count(node);
     const target = node.kind === 'alias' ? node.target : node;
-    if (target.kind !== 'scalar') throw yamlError(node.line, 'invalid map key: a key must be a text');
+    if (target.kind !== 'scalar') throw yamlError(node.line, 'invalid map key: a key must be a scalar');
     if (isText) return [target.text, JSON.stringify(target.text)];
     const { type, value } = scalarValue(target);
     if (type === 'null' || type === 'uint') throw yamlError(node.line, `unsupported map key: ${target.text || 'null'}`);
@@ -79,7 +79,7 @@ function jsonValueOf(node: YamlScalar, isText: boolean): unknown {
   const { type, value } = scalarValue(node);
   if (isText && type !== 'null') return node.text;
   if (type === 'float' && !Number.isFinite(Number(value)))
-    throw yamlError(node.line, `${node.text} is no value that JSON has`);
+    throw yamlError(node.line, `${node.text} cannot be represented in JSON`);
   return value;
 }
 
