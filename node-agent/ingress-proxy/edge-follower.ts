@@ -1,4 +1,7 @@
-/** Keeps this node's HAProxy as Ingresses, Services and their pods want it. What changes while it works is taken together. */
+/**
+ * Reconciles this node's HAProxy with Ingresses, Gateways, Services and their endpoints. Changes that arrive during a
+ * round are batched into the next one.
+ */
 import { getServers } from 'node:dns';
 import type { Timer } from '../../runtime/process/clock.js';
 import { routesNewClientsTo, type RoutingPlan, buildRoutingTable } from '../../networking/proxy/routing-plan.js';
@@ -30,9 +33,9 @@ import { ownCertificate, ownUser } from './own-identity.js';
 import { ReadConfig } from './read-config.js';
 import { certificateEnds, toldEdge } from './told-edge.js';
 
-/** A rollout changes several things at once. */
+/** The debounce delay. A rollout changes several objects at once. */
 const COLLECT_MS = 20;
-/** Somebody may have killed HAProxy, installed it, or given a port back. */
+/** The interval for noticing that HAProxy was killed or installed, or that a port became free. */
 const CHECK_MS = 5_000;
 const PORTS = { http: 80, https: 443 } as const;
 const EMPTY: RoutingTable = { listeners: [], pools: {}, certificates: {} };
@@ -46,13 +49,13 @@ export class EdgeFollower {
   readonly requests: RequestLog;
   #driver: EdgeDriver | undefined;
   #plan: RoutingPlan | undefined;
-  /** More than ends may have changed since it was made. */
+  /** Something other than endpoints may have changed since the plan was made. */
   #isPlanOld = true;
-  /** What is served. */
+  /** The table that is being served. */
   #table = EMPTY;
-  /** Of which it was made, for a node in which zone. */
+  /** The plan and node zone from which `#table` was built. */
   #made: { readonly plan: RoutingPlan; readonly zone: string | undefined } | undefined;
-  /** Services whose ends may be others than in the table. */
+  /** Services whose endpoints may differ from those in the table. */
   #moved = new Set<string>();
   #isNamed = servedNames(EMPTY);
   #podsAddress: string | undefined;
@@ -66,7 +69,7 @@ export class EdgeFollower {
   #isStale = false;
   #stopped = false;
 
-  /** `say`: what the node tells of its edge. */
+  /** `say` publishes the state of the node's ingress proxy. */
   constructor(
     private readonly parts: EdgeParts,
     private readonly agent: EdgeAgent,
@@ -82,7 +85,7 @@ export class EdgeFollower {
     this.#feeds = { ...ofPlan, ends: feeds.hear(endpointSliceFeed), zones: feeds.hear(zoneFeed) };
     const { ends } = this.#feeds;
     this.#slicesOf = new SlicesByService(() => ends.items);
-    for (const key of ends.items.keys()) this.#slicesOf.update(key); // Others may hear them already.
+    for (const key of ends.items.keys()) this.#slicesOf.update(key); // The feed may already have items.
     this.requests = new RequestLog(parts.folder, parts.requestLog);
     this.#secrets = new ReadConfig(edgeSecrets, ({ data }) => parseSecret(data));
     this.#authorities = new ReadConfig(edgeAuthorities, ({ data }) => readCaBundle(data));
@@ -101,19 +104,22 @@ export class EdgeFollower {
     this.#wake();
   }
 
-  /** An address of the machine that only its pods reach. Repeatable. */
+  /** Also listens on an address that only this node's pods can reach. Idempotent. */
   openToPods(address: string): void {
     if (this.#podsAddress === address) return;
     this.#podsAddress = address;
     this.#wake();
   }
 
-  /** Where pods find a host; undefined for names of others. */
+  /** The address at which pods reach a hostname that the proxy serves; undefined for other names. */
   placeFor(name: string): string | undefined {
     return this.#isNamed(name) ? this.#podsAddress : undefined;
   }
 
-  /** Until its first round is over, HAProxy has whatever an earlier agent has left. Nobody is to wait for an edge that fails. */
+  /**
+   * Whether the proxy may still send new clients to a pod address. That is assumed until the first round ends, since
+   * HAProxy has an earlier agent's configuration. A failing proxy returns false, so that it blocks nothing.
+   */
   countsOn(address: string): boolean {
     return this.#problem === undefined && (this.#changedMs === undefined || routesNewClientsTo(this.#table, address));
   }
@@ -133,7 +139,7 @@ export class EdgeFollower {
     return requestMetrics(this.#table, this.requests.counts, certificateEnds(this.#table));
   }
 
-  /** What serves goes on. */
+  /** Stops reconciling. HAProxy keeps running. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#soon?.cancel();
@@ -150,7 +156,7 @@ export class EdgeFollower {
 
   #wake(): void {
     const { ingresses, classes, services, ends, nodes } = this.#feeds;
-    // Before that, what an earlier agent has left is right.
+    // Until all feeds have synced, keep the configuration that an earlier agent left.
     const isKnown = [ingresses, classes, services, ends, nodes].every(({ position }) => position !== INITIAL_POSITION);
     this.#isStale = true;
     if (!isKnown || !this.#gateways.isKnown || this.#stopped || this.#working) return;
@@ -170,7 +176,7 @@ export class EdgeFollower {
     this.#check?.cancel();
     try {
       if (this.#isPlanOld || !this.#plan) {
-        this.#isPlanOld = false; // What changes from here on is for the next round.
+        this.#isPlanOld = false; // Later changes belong to the next round.
         this.#plan = await this.#planned();
       }
       const zone = this.#feeds.zones.items.get(this.parts.node);
@@ -210,10 +216,10 @@ export class EdgeFollower {
     return isServing ? mergePlans(this.#gateways.plan({ ...sources, authorities, addresses }), ingresses) : ingresses;
   }
 
-  /** A pod's coming costs its own Service alone. */
+  /** Rebuilds only the pools of Services whose endpoints changed. */
   #tableOf(plan: RoutingPlan, zone: string | undefined): RoutingTable {
     const moved = this.#moved;
-    this.#moved = new Set(); // What moves from here on is for the next round.
+    this.#moved = new Set(); // Later changes belong to the next round.
     const isKept = plan === this.#made?.plan && zone === this.#made.zone;
     const keptOf = (id: string, service: string) => (isKept && !moved.has(service) ? this.#table.pools[id] : undefined);
     const { items } = this.#feeds.services;
@@ -245,7 +251,7 @@ export class EdgeFollower {
     return new EdgeDriver({ ...this.parts, program: program.path });
   }
 
-  /** What another program has is left to it, and tried again later. */
+  /** An address that another process uses is skipped, and tried again later. */
   async #placeOf(
     table: RoutingTable,
     driver: EdgeDriver,
@@ -258,7 +264,7 @@ export class EdgeFollower {
       table.listeners.flatMap((listener) => placesOf(listener, this.parts)).filter(isFree),
     );
     const forPods = table.listeners.flatMap((listener) => podPlacesOf(listener, { addresses, ports, podsAddress }));
-    const takenFromPods = await takenPlaces(forPods.filter(isFree)); // Nobody outside misses these.
+    const takenFromPods = await takenPlaces(forPods.filter(isFree)); // These do not affect external clients.
     const before = new Set(this.#withheld(table, this.#taken).map(({ place }) => place));
     for (const { place, why } of this.#withheld(table, taken))
       if (!before.has(place)) this.agent.tellEvent('Warning', 'EdgePortTaken', `The edge isn't at ${place}: ${why}`);
@@ -275,7 +281,7 @@ export class EdgeFollower {
     };
   }
 
-  /** An address of the pool is at one node at a time, so nothing is wrong where it is absent. */
+  /** A load balancer address is on one node at a time, so its absence on this node is not a problem. */
   #withheld({ listeners }: RoutingTable, taken: readonly UnavailableAddress[]): UnavailableListener[] {
     return listeners.flatMap((listener) => {
       const places = placesOf(listener, this.parts);
@@ -294,7 +300,7 @@ export class EdgeFollower {
     return problem === '' ? undefined : { problem, taken };
   }
 
-  /** Other ports are those of single Gateways. */
+  /** Ports other than 80 and 443 belong to individual Gateways. */
   #isForWeb(place: string): boolean {
     return Object.values(PORTS).some((port) => placesOf({ port }, this.parts).includes(place));
   }
@@ -304,7 +310,7 @@ export class EdgeFollower {
     this.#check = this.parts.clock.after(CHECK_MS, () => void this.#checkNow());
   }
 
-  /** Nobody may have told of a change. */
+  /** Re-reads stale Secrets and ConfigMaps, in case a change notification was missed. */
   async #isOutdated(): Promise<boolean> {
     const now = this.parts.clock.monotonic();
     const stale = [this.#secrets, this.#authorities].filter((one) => one.isStale(now));

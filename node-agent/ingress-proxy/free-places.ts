@@ -1,9 +1,9 @@
-/** Whether this machine lets somebody listen, and who is in the way. */
+/** Checks whether addresses are available for listening, and finds the process that uses one. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
 
-/** Of these, `127.0.0.1:80`, those where nobody can listen now. A port is tried for a moment, and given back. */
+/** Returns those of the addresses (`127.0.0.1:80`) that cannot be bound now. Each is bound briefly and released. */
 export async function takenPlaces(places: readonly string[]): Promise<UnavailableAddress[]> {
   const tried = await Promise.all(places.map(async (place) => ({ place, code: await failureAt(place) })));
   return tried.flatMap(({ place, code }) => (code === undefined ? [] : [{ place, why: whyOf(place, code) }]));
@@ -30,7 +30,7 @@ function whyOf(place: string, code: string): string {
   return `${holder ?? 'another program'} listens there, and keeps it`;
 }
 
-/** `nginx (process 812)`; undefined where it belongs to somebody else whom only root may look at. */
+/** Describes the listening process, such as `nginx (process 812)`. Undefined if it cannot be inspected without root. */
 function holderOf(port: number): string | undefined {
   const inodes = new Set(['/proc/net/tcp', '/proc/net/tcp6'].flatMap((file) => inodesIn(textOf(file), port)));
   if (inodes.size === 0) return undefined;
@@ -56,7 +56,7 @@ function socketsOf(pid: string): string[] {
       try {
         return /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [];
       } catch {
-        return []; // It was closed meanwhile.
+        return []; // The descriptor was closed in the meantime.
       }
     });
   } catch {

@@ -1,4 +1,4 @@
-/** The checks that decide whether a client is admitted: certificate, address and login. Pure. */
+/** Generates the checks that decide whether a client is admitted: certificate, source address and authentication. */
 import type {
   ClientCertificateFilter,
   ProxyFilters,
@@ -34,7 +34,7 @@ export function clientCertificateLines({ mode, subject, errorPage, isForwarded }
   ];
 }
 
-/** A denied address is refused even with `satisfiesAny`. */
+/** A denied address is rejected even with `satisfiesAny`. */
 export function sourceLines(shared: SharedParts, name: string, filters: ProxyFilters): string[] {
   const { allowedSources, deniedSources, satisfiesAny, users, forwardAuth } = filters;
   const isAllowed = allowedSources && shared.isSourceIn(`${name}.allowed`, allowedSources);
@@ -46,7 +46,7 @@ export function sourceLines(shared: SharedParts, name: string, filters: ProxyFil
   ];
 }
 
-/** `authSocket`: where the server of `forwardAuth` is reached. txn.admitted is set only with `satisfiesAny`. */
+/** `authSocket` is the socket for reaching the `forwardAuth` server. txn.admitted is set only with `satisfiesAny`. */
 export function loginLines(shared: SharedParts, name: string, filters: ProxyFilters, authSocket: string): string[] {
   const { users, forwardAuth, satisfiesAny } = filters;
   const isPending = `!${isSet('admitted')}`;
@@ -64,7 +64,7 @@ export function loginLines(shared: SharedParts, name: string, filters: ProxyFilt
   return [
     ...lines,
     ...(forwardAuth ? authRefusalLines(forwardAuth, isRefused) : []),
-    // The password is the proxy's. An application with its own login would reject it.
+    // The credentials are meant for the proxy. An application with its own authentication would reject them.
     ...(users ? ['http-request del-header Authorization'] : []),
     ...(forwardAuth ? authHeaderLines(forwardAuth) : []),
   ];

@@ -1,4 +1,7 @@
-/** The backends that an edge table needs, each made when a rule first leads there. Rules without filters share those of their pools. Pure. */
+/**
+ * Collects the HAProxy backends that a routing table needs, creating each when a rule first uses it. Rules without
+ * filters share the backend of their pool.
+ */
 import { hash } from 'node:crypto';
 import type { AuthServer, ProxyFilters } from '../../../networking/proxy/proxy-filters.js';
 import type { BackendPool, PoolTimeouts } from '../../../networking/proxy/backend-pool.js';
@@ -24,7 +27,7 @@ import { authoritiesFile, serversOf } from './pool-servers.js';
 import { redirectLines } from './rewrite-lines.js';
 import { SharedParts } from './shared-parts.js';
 
-/** What leads to an action: a rule, or a host where none of its rules took the request. */
+/** The origin of an action: a rule, or a host's default when none of its rules match. */
 export interface ActionSource {
   readonly id: string;
   readonly path: PathMatch;
@@ -48,7 +51,7 @@ const NO_TARGET: DirectResponse = { status: 500, reason: 'no-target' };
 export class BackendBook {
   private readonly backends = new Map<string, ProxyBackend>();
   readonly shared = new SharedParts();
-  /** PEM of authorities, by file. */
+  /** CA certificates in PEM, by file name. */
   readonly authorities = new Map<string, string>();
 
   constructor(
@@ -58,7 +61,7 @@ export class BackendBook {
     private readonly place: Pick<EdgePlace, 'ownCertificate' | 'nameservers'>,
   ) {}
 
-  /** All that the rules have led to, and those that are spare. To be asked for in the end. */
+  /** Returns all backends, including the spare ones. Call it after all rules have been added. */
   all(): ReadonlyMap<string, ProxyBackend> {
     const spare = this.names
       .spare()
@@ -83,7 +86,7 @@ export class BackendBook {
     );
   }
 
-  /** Where connections go as they are. What has no pool gets none. */
+  /** Routes raw TCP connections. A target without a pool gets a backend without servers. */
   tcp(targets: readonly WeightedTarget[]): Pick<RuleWay, 'backend' | 'split'> {
     return (
       waysOf(
@@ -105,7 +108,7 @@ export class BackendBook {
     return `tcp.${id}`;
   }
 
-  /** Back into HAProxy itself. */
+  /** A backend that loops back into HAProxy itself. */
   inner(listener: string, place: string): string {
     const server: ProxyServer = { place, options: 'send-proxy-v2', weight: 1 };
     this.backends.set(`${listener}.inner`, { lines: [], servers: new Map([['own', server]]), isTcp: true });
@@ -143,7 +146,7 @@ export class BackendBook {
     return this.#own(`${source.id}.${suffix}`, source, { lines, servers: new Map() });
   }
 
-  /** A backend that applies the filters of the rule first. `location`: of the redirect that it ends with. */
+  /** A backend that applies the rule's filters first. `location` is the template of its redirect, if any. */
   #own(name: string, { path, filters = {} }: ActionSource, backend: ProxyBackend, location?: string): string {
     const authSocket = filters.forwardAuth ? this.#authSocket(filters.forwardAuth.server) : '';
     const lines = filterLines(this.shared, { name, path, filters, authSocket, location });
@@ -188,7 +191,7 @@ export class BackendBook {
   }
 }
 
-/** Undefined for no target. */
+/** Returns undefined if there is no target. */
 function waysOf(
   targets: readonly WeightedTarget[],
   backendOf: (target: WeightedTarget, index: number) => string,
@@ -215,15 +218,15 @@ function timeoutLines({ connectMs, readMs, sendMs, requestMs }: PoolTimeouts): s
   ];
 }
 
-/** One that stops knows of no servers, though it has them. */
+/** A stopping worker reports zero servers even though it has some. */
 const PLAIN_LINES = [`${answerLine(503, 'no-endpoints')} if { nbsrv eq 0 } !{ stopping }`];
 
 const isPlain = ({ timeouts, affinity, trust }: BackendPool): boolean => !timeouts && !affinity && !trust;
 
-/** As DER has alternative names: their kind, their length, and their text (RFC 5280, GeneralName). */
+/** The DER tags of subject alternative names, which are encoded as tag, length and text (RFC 5280, GeneralName). */
 const NAME_KINDS = { host: 0x82, uri: 0x86 } as const;
 
-/** HAProxy itself compares one name, and hands over the certificate only with the answer. */
+/** HAProxy itself verifies only one name, and exposes the certificate only when the response arrives. */
 function namesLine(names: NonNullable<NonNullable<BackendPool['trust']>['names']>): string {
   const found = names.map(({ kind, value }) => {
     const length = value.length < 128 ? [value.length] : [0x81, value.length];
@@ -234,7 +237,7 @@ function namesLine(names: NonNullable<NonNullable<BackendPool['trust']>['names']
   return `http-response deny deny_status 502 unless { ssl_s_der,hex -m sub ${found.join(' ')} }`;
 }
 
-/** The attributes stand after HAProxy's own, and count instead of them. */
+/** These attributes follow HAProxy's own, and override them. */
 function cookieLine(affinity: NonNullable<BackendPool['affinity']>): string {
   const { cookie, path, domain, maxAgeSeconds, isSecure, sameSite } = affinity;
   const attributes = [

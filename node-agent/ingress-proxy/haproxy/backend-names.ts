@@ -1,33 +1,34 @@
 /**
- * Which of HAProxy's backends each pool has. HAProxy takes no new backend while it runs, but new servers and new ways to those that it has: so some are always spare, and a new
- * Service needs no reload. One that a pool has left stays empty until the next: requests of that pool may still look for a server there.
+ * Assigns HAProxy backends to pools. A running HAProxy accepts new servers and routes but no new backends, so some
+ * backends are kept spare, and a new Service needs no reload. A released backend stays empty until the next reload,
+ * because requests for its old pool may still look for a server there.
  */
 
-/** Each takes HAProxy about 10 kB. */
+/** Each backend costs HAProxy about 10 kB. */
 const SPARE_MIN = 16;
 const SPARE_SHARE = 1 / 8;
-/** With so many times more than it needs, it begins anew. */
+/** With this many times more backends than needed, the assignment is reset. */
 const TOO_MANY = 4;
-/** In the place of a pool. No pool has this id. */
+/** Marks a released backend. No pool has this id. */
 const LEFT = '-';
 
 export interface SpareBackend {
   readonly name: string;
-  /** What is written behind it. */
+  /** The comment after the backend's name in the configuration. */
   readonly pool?: string;
 }
 
 export class BackendNames {
   readonly #numbers = new Map<string, number>();
   readonly #earlier: ReadonlyMap<string, number>;
-  /** Some pool had them, and has them no more. */
+  /** Backends that a pool has released. */
   #left: ReadonlySet<number>;
-  /** No pool has had them. */
+  /** Backends that no pool has used. */
   readonly #free: number[];
   readonly #countBefore: number;
   #count: number;
 
-  /** `before`: pools that stay keep theirs. */
+  /** Pools that exist in `before` keep their backends. */
   constructor(before?: BackendNames) {
     const isTooLarge = before && before.#count > TOO_MANY * (before.#numbers.size + SPARE_MIN);
     const kept = before && !isTooLarge ? before : undefined;
@@ -39,7 +40,7 @@ export class BackendNames {
     this.#free = Array.from({ length: this.#count }, (_, i) => i).filter((one) => !had.has(one));
   }
 
-  /** As an earlier agent has left them in HAProxy's configuration. */
+  /** Recovers the assignment from the HAProxy configuration that an earlier agent left. */
   static in(config: string): BackendNames {
     const names = new BackendNames();
     const left = new Set<number>();
@@ -58,7 +59,7 @@ export class BackendNames {
     return nameWith(number);
   }
 
-  /** To be asked for once all pools have theirs. */
+  /** Call this after all pools have been assigned. */
   spare(): SpareBackend[] {
     const used = new Set(this.#numbers.values());
     const isReloaded = this.#count > this.#countBefore;

@@ -1,4 +1,4 @@
-/** Which certificate a client gets, as HAProxy's lists have it. Pure. */
+/** Generates HAProxy's certificate files and the crt-lists that select a certificate by server name. */
 import { hash } from 'node:crypto';
 import type { ServerName, RoutingTable, TlsService } from '../../../networking/proxy/routing-table.js';
 
@@ -28,8 +28,8 @@ const authoritiesOf = ({ clients, invited, requested }: ServerName): string | un
   clients ?? invited ?? (requested && `${requested.authorities}${requested.revoked ?? ''}`);
 
 /**
- * Whether handshakes succeed with invalid client certificates. HAProxy can do that only for a whole port, so never if
- * one of its names relies on the handshake alone. There, the names that only invite a certificate ask for none.
+ * Whether handshakes succeed with invalid client certificates. HAProxy can allow that only for a whole port, so it is
+ * off if any name on the port relies on the handshake alone. Names with `invited` then request no certificate.
  */
 export const overlooksFlaws = ({ names }: TlsService): boolean =>
   names.some(({ invited, requested }) => (invited ?? requested) !== undefined) &&
@@ -39,18 +39,20 @@ const revokedFile = (authorities: string): string => `${clientsFile(authorities)
 
 const clientsFile = (authorities: string): string => `${hash('sha256', authorities).slice(0, 16)}.ca.pem`;
 
-/** A certificate may be shown to everybody for one name, and with a question for another. HAProxy takes that for two. */
+/**
+ * One certificate may be used for a name with client authentication and for one without. HAProxy needs a file for each.
+ */
 const askingFile = (file: string, clients: string): string => `${clientsFile(clients)}.${file}`;
 
-/** On the runtime socket an empty line ends the text. */
+/** On the runtime socket, an empty line ends the payload. */
 const withoutEmptyLines = (text: string): string => text.replaceAll(/\n{2,}/g, '\n');
 
-/** Nobody asks for it. Without a name HAProxy would show a certificate for all that it mentions itself. */
+/** A name that no client requests. Without a name, HAProxy would use a certificate for all names that it contains. */
 const NO_NAME = 'none.invalid';
 
 /**
- * The first is for clients that ask for none of the names. HAProxy prefers a wildcard's certificate with an elliptic key to a host's own with an RSA key, so wildcards say which hosts
- * aren't theirs.
+ * The first entry is the default certificate. HAProxy prefers a wildcard's ECDSA certificate to a host's own RSA
+ * certificate, so wildcard entries exclude the hosts that have their own.
  */
 export function certificateList(serves: TlsService): Map<string, readonly string[]> {
   const { otherNames } = serves;
@@ -73,7 +75,7 @@ export function certificateList(serves: TlsService): Map<string, readonly string
 const uninvited = (name: ServerName): ServerName =>
   name.invited === undefined ? name : { ...name, invited: undefined };
 
-/** What clients are asked for, before the names. */
+/** The client certificate options, which precede the names. */
 function askingOf(name: ServerName): readonly string[] {
   const authorities = authoritiesOf(name);
   const verify = name.clients === undefined ? 'optional' : 'required';

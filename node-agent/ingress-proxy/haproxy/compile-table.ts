@@ -1,4 +1,4 @@
-/** Edge table → what HAProxy reads. Pure. */
+/** Compiles a routing table to HAProxy's configuration, maps and certificate files. */
 import type {
   VirtualHost,
   HttpService,
@@ -32,26 +32,26 @@ import type { ProxyFiles } from './proxy-files.js';
 import type { ProxySettings } from './proxy-settings.js';
 import { type RuleWay, requestRules, wayLines, type RuleFlag } from './request-rules.js';
 
-/** Of one node. */
+/** The node-specific inputs. */
 export interface EdgePlace {
-  /** Where listeners are that name no address. */
+  /** The addresses for listeners that specify none. */
   readonly addresses: readonly string[];
-  /** Where only this machine's pods reach it. */
+  /** An address that only this node's pods can reach. */
   readonly podsAddress?: string | undefined;
-  /** Other ports than the table's, as users without root need them. */
+  /** Maps the table's ports to other ones, for running without root. */
   readonly ports?: Readonly<Record<number, number>>;
-  /** Where other programs listen, as `placesOf` names it. */
+  /** The `address:port` pairs that other processes use. */
   readonly taken?: ReadonlySet<string>;
-  /** PEM with its key, for names that have none. */
+  /** The fallback certificate and its key, in PEM. */
   readonly ownCertificate: string;
   readonly settings?: ProxySettings | undefined;
   /** The node's DNS servers, for authentication servers outside the cluster. */
   readonly nameservers?: readonly string[] | undefined;
-  /** Whom HAProxy becomes once it has its ports; absent where it isn't started as root. */
+  /** The user that HAProxy switches to after binding its ports; absent if it is not started as root. */
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
 }
 
-/** `127.0.0.1:80`: where a listener is on this node for all who reach the node. */
+/** The addresses, such as `127.0.0.1:80`, on which a listener accepts external clients on this node. */
 export const placesOf = (
   { address, port }: Pick<ProxyListener, 'address' | 'port'>,
   { addresses, ports }: Pick<EdgePlace, 'addresses' | 'ports'>,
@@ -59,7 +59,10 @@ export const placesOf = (
 
 const EVERYWHERE = ['0.0.0.0', '::'];
 
-/** Where it is for pods besides: at the node's port, to which redirects lead, and at the table's, which pods expect. */
+/**
+ * The additional addresses for pods: on the mapped port, which redirects use, and on the table's port, which pods
+ * expect.
+ */
 export function podPlacesOf(
   { address, port }: ProxyListener,
   { addresses, podsAddress, ports }: Pick<EdgePlace, 'addresses' | 'podsAddress' | 'ports'>,
@@ -70,7 +73,7 @@ export function podPlacesOf(
   return [...new Set([own, port])].filter((one) => !(isThere && one === own)).map((one) => placeText(podsAddress, one));
 }
 
-/** `names`: which backends pools have. Those of the last table, if HAProxy is to go on as it runs. */
+/** `names` assigns backends to pools. Derive it from that of the last table to avoid a reload. */
 export function compileTable(table: RoutingTable, place: EdgePlace, names = new BackendNames()): ProxyFiles {
   const { settings = {}, ownCertificate } = place;
   const portOf = (port: number) => place.ports?.[port] ?? port;
@@ -110,7 +113,7 @@ export function compileTable(table: RoutingTable, place: EdgePlace, names = new 
       ...indented([
         ...sockets.map((socket) => `bind ${socket}${tlsOptions(id, serves)}`),
         ...(hasSubrequests ? [subrequests] : []),
-        'log global', // Backends have none, or the access log would report every endpoint that comes or goes.
+        'log global', // Backends have no log, or the access log would report every endpoint that is added or removed.
         'option accept-invalid-http-request', // See validationLines.
         ...LOGGED_HEADERS.map((name) => `capture request header ${name} len 256`),
         ...openingLines(frontend),
@@ -149,7 +152,7 @@ const withRequests = (serves: TlsService): TlsService => ({
   names: serves.names.filter(({ mode }) => mode === 'http'),
 });
 
-/** The frontends of connections that aren't requests to the edge. */
+/** The frontends for TLS connections that are forwarded as bytes instead of being routed as HTTP. */
 function bytesOf(
   id: string,
   serves: TlsService,
@@ -196,6 +199,6 @@ function tlsOptions(listener: string, serves: HttpService | TlsService): string 
   ].join(' ');
 }
 
-/** A client could resume a session of one server name with another, so such listeners resume none. */
+/** A client could resume one server name's session under another, so such listeners disable resumption. */
 const asksClients = (serves: ProxyListener['serves']): boolean =>
   serves.protocol === 'TLS' && serves.names.some(({ clients, requested }) => (clients ?? requested) !== undefined);

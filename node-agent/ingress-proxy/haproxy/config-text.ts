@@ -1,4 +1,4 @@
-/** Writes users' texts into HAProxy's configuration so that they are never read as configuration. */
+/** Escapes user-supplied strings for HAProxy's configuration, so that they are never interpreted. */
 
 /** One word with any content except control characters. */
 export const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
@@ -22,6 +22,6 @@ export const placeText = (address: string, port: number): string =>
 /** The condition that a transaction variable is set. */
 export const isSet = (variable: string): string => `{ var(txn.${variable}) -m found }`;
 
-/** A rule that answers the request with an error of the proxy. `reason` and `message` are never users' texts. */
+/** A rule that responds with one of the proxy's own errors. `reason` and `message` must not be user-supplied. */
 export const refusal = (status: number, reason: string, message: string): string =>
   `http-request return status ${status} content-type text/plain string "${message}\\n" hdr x-troupe-edge ${reason}`;

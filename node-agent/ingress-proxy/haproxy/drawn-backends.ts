@@ -1,9 +1,9 @@
-/** Draws one of several backends by weight: by one look into a map, so that it costs nobody else anything. Pure. */
+/** Picks one of several backends at random by weight. It takes one map lookup, so other rules are not slowed down. */
 
-/** Each backend has the numbers below its bound that the ones before it have left. */
+/** Each backend gets the numbers from the previous backend's bound up to its own. */
 export type Split = readonly { readonly backend: string; readonly upTo: number }[];
 
-/** All numbers of four digits, in HAProxy's words. */
+/** An HAProxy expression for a random four-digit number. */
 export const DICE = 'rand(9000),add(1000)';
 const [FIRST, END] = [1_000, 10_000];
 
@@ -16,7 +16,7 @@ export function splitOf(backends: readonly string[], weights: readonly number[])
   });
 }
 
-/** The first digits of the numbers that each backend has. */
+/** Returns the digit prefixes that cover each backend's numbers. */
 export function drawnBy(split: Split): [string, string][] {
   let from = FIRST;
   return split.flatMap(({ backend, upTo }) => {
@@ -26,7 +26,7 @@ export function drawnBy(split: Split): [string, string][] {
   });
 }
 
-/** 1000 up to 2340 are `1`, `20`, `21`, `22`, `230`, `231` and so on. */
+/** For example, the range from 1000 to 2340 is covered by `1`, `20`, `21`, `22`, `230`, `231` and so on. */
 function firstDigits(from: number, to: number): string[] {
   const found: string[] = [];
   for (let at = from, size = FIRST; at < to; at += size) {
@@ -37,7 +37,9 @@ function firstDigits(from: number, to: number): string[] {
   return found;
 }
 
-/** For connections, of which there are fewer. The last that fits stays, so the largest bound comes first. */
+/**
+ * For TCP connections, which are fewer than requests. The last matching rule wins, so the largest bound comes first.
+ */
 export const drawLines = (isMeant: string, split: Split): string[] => [
   `tcp-request content set-var(txn.dice) ${DICE} if ${isMeant}`,
   ...split

@@ -1,4 +1,4 @@
-/** Serves edge tables with an HAProxy. What it refuses harms nobody else. */
+/** Serves routing tables with HAProxy. A part of the table that HAProxy rejects is omitted, and the rest is served. */
 import type { RoutingTable } from '../../../networking/proxy/routing-table.js';
 import { BackendNames } from './backend-names.js';
 import { compileTable, type EdgePlace } from './compile-table.js';
@@ -11,18 +11,21 @@ import { soundTable } from './sound-table.js';
 
 export interface Served {
   readonly applied: Applied;
-  /** What is left out, for people. */
+  /** Descriptions of the omitted parts, for users. */
   readonly refused: readonly string[];
 }
 
-/** For one table. What the last one refuses is known all the same, so the next call goes on from there. */
+/**
+ * The maximum number of configuration checks per table. Rejections are remembered, so the next call continues from
+ * there.
+ */
 const CHECKS_MAX = 50;
 
 export class EdgeDriver {
   readonly #proxy: EdgeProxy;
   readonly #refused = new RefusedParts();
   #names: BackendNames;
-  /** What it serves; undefined while nobody knows. */
+  /** What HAProxy is serving; undefined if that is unknown. */
   #served: (MadeFiles & Pick<Served, 'refused'>) | undefined;
 
   constructor(parts: EdgeProxyParts) {
@@ -30,7 +33,7 @@ export class EdgeDriver {
     this.#names = BackendNames.in(this.#proxy.config ?? '');
   }
 
-  /** Rejects with ProxyRefusedError; then everything goes on as before. */
+  /** Rejects with ProxyRefusedError, in which case the previous configuration keeps running. */
   async serve(table: RoutingTable, place: EdgePlace): Promise<Served> {
     const served = this.#served;
     this.#served = undefined;
@@ -66,17 +69,17 @@ export class EdgeDriver {
     return this.#proxy.isRunning();
   }
 
-  /** Where it listens already, `127.0.0.1:80`. */
+  /** The addresses that HAProxy already listens on, such as `127.0.0.1:80`. */
   places(): Promise<ReadonlySet<string>> {
     return this.#proxy.places();
   }
 
-  /** Nobody listens any more, and no key is left. Repeatable. */
+  /** Terminates HAProxy and deletes its private keys. Idempotent. */
   end(): Promise<void> {
     return this.#proxy.end();
   }
 
-  /** HAProxy goes on. */
+  /** Releases the driver. HAProxy keeps running. */
   stop(): void {
     this.#proxy.stop();
   }

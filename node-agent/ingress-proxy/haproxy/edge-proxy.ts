@@ -1,4 +1,7 @@
-/** Keeps an HAProxy as its files say: by commands where it takes them while it runs, else by a reload, which no request notices. One call after another. */
+/**
+ * Applies generated files to HAProxy: through runtime API commands if possible, otherwise by a hitless reload. Calls
+ * must not overlap.
+ */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { Haproxy } from './haproxy.js';
@@ -15,14 +18,14 @@ export interface EdgeProxyParts {
   readonly logger: Logger;
 }
 
-/** How a change came through. */
+/** How a change was applied. `told` means through the runtime API. */
 export type Applied = 'started' | 'reloaded' | 'told' | 'unchanged';
 
-/** A pod that has gone answers what it was asked before, and no longer than this. */
+/** How long a removed server may finish its in-flight requests before it is deleted. */
 const GONE_MS = 60_000;
 const GONE_MAX = 10_000;
 
-/** What HAProxy says where a command was taken. Of those that take it a while it says first that it has begun. */
+/** Whether HAProxy's response means success. Slow commands first report that they have started. */
 const isTaken = (answer: string): boolean =>
   answer === '' ||
   (/^(?:Inserting|Committing)/.test(answer)
@@ -33,7 +36,7 @@ export class EdgeProxy {
   readonly #folder: ProxyFolder;
   readonly #haproxy: Haproxy;
   readonly #marks = new Marks();
-  /** What it serves; undefined while nobody knows. */
+  /** What HAProxy is serving; undefined if that is unknown. */
   #running: ProxyFiles | undefined;
   readonly #gone = new Set<string>();
   #deletion: Timer | undefined;
@@ -43,7 +46,7 @@ export class EdgeProxy {
     this.#haproxy = new Haproxy(parts.program, parts.folder, parts.clock);
   }
 
-  /** Rejects with ProxyRefusedError; then it goes on as before. */
+  /** Rejects with ProxyRefusedError, in which case the previous configuration keeps running. */
   async apply(files: ProxyFiles): Promise<Applied> {
     const texts = textsOf(files);
     const mark = this.#marks.of(texts);
@@ -54,11 +57,11 @@ export class EdgeProxy {
       return 'unchanged';
     }
     const change = this.#running && runtimeChange(this.#running, files);
-    const name = `${mark}-${this.parts.clock.now()}`; // By which its new worker is known.
+    const name = `${mark}-${this.parts.clock.now()}`; // Identifies the new worker.
     const described = new Map(texts).set(CONFIG_FILE, `${texts.get(CONFIG_FILE)}global\n  description ${name}\n`);
     if (!change) {
       this.#folder.writeNext(trialTexts(described, files, this.#running), true);
-      await this.#haproxy.check(this.#folder.next); // What is refused here changes nothing.
+      await this.#haproxy.check(this.#folder.next); // A rejection here changes nothing.
     }
     this.#folder.writeNext(described, false);
     this.#running = undefined;
@@ -66,7 +69,7 @@ export class EdgeProxy {
     const isTold = change !== undefined && (await this.#tell(change));
     if (!isThere) await this.#haproxy.start(name);
     else if (!isTold) {
-      if (change) await this.#haproxy.check(this.parts.folder); // It says what was wrong, where a reload only fails.
+      if (change) await this.#haproxy.check(this.parts.folder); // A check reports the cause; a reload only fails.
       await this.#haproxy.reload(name);
     }
     this.#folder.applied = mark;
@@ -79,32 +82,32 @@ export class EdgeProxy {
     return (await this.#haproxy.pid()) !== undefined;
   }
 
-  /** Where it listens, `127.0.0.1:80`; nowhere if it doesn't run. */
+  /** The addresses that HAProxy listens on, such as `127.0.0.1:80`; empty if it is not running. */
   async places(): Promise<ReadonlySet<string>> {
     if (!(await this.isRunning())) return new Set();
     const config = this.#running?.lines.join('\n') ?? this.config ?? '';
     return new Set(Array.from(config.matchAll(/^ {2}bind (\S+)/gm), ([, place]) => place!));
   }
 
-  /** As it was written last, by this agent or an earlier one. */
+  /** The configuration last written by this agent or an earlier one. */
   get config(): string | undefined {
     return this.#folder.read(CONFIG_FILE);
   }
 
-  /** Nobody listens any more, and no key is left. Repeatable. */
+  /** Terminates HAProxy and deletes its private keys. Idempotent. */
   async end(): Promise<void> {
     this.#running = undefined;
     await this.#haproxy.end();
     this.#folder.clear();
   }
 
-  /** It goes on. */
+  /** Releases timers and sockets. HAProxy keeps running. */
   stop(): void {
     this.#deletion?.cancel();
     this.#haproxy.close();
   }
 
-  /** False where a command was refused: a reload mends that. */
+  /** Returns false if a command was rejected. A reload then fixes the state. */
   async #tell({ commands, gone }: RuntimeChange): Promise<boolean> {
     let newest = '';
     for (const { text, payload } of commands) {
@@ -129,7 +132,9 @@ export class EdgeProxy {
     });
   }
 
-  /** One that has come back serves, and HAProxy deletes only what is at rest. What is left goes with the next reload. */
+  /**
+   * HAProxy deletes only idle, disabled servers, so one that was re-added is safe. Leftovers go with the next reload.
+   */
   async #deleteGone(): Promise<void> {
     const servers = [...this.#gone];
     this.#gone.clear();

@@ -1,4 +1,4 @@
-/** The backend for an authentication server outside the cluster. Pure. */
+/** The backend for an authentication server outside the cluster. */
 import { isIP } from 'node:net';
 import type { AuthServer } from '../../../networking/proxy/proxy-filters.js';
 import { isHostName } from '../../../networking/proxy/safe-strings.js';

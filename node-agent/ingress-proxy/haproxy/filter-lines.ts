@@ -1,4 +1,4 @@
-/** The filters of a rule as lines of its own backend, in the order in which they apply. Pure. */
+/** Generates a rule's filters as lines of its own backend, in the order in which they apply. */
 import type { ProxyFilters } from '../../../networking/proxy/proxy-filters.js';
 import type { PathMatch } from '../../../networking/proxy/routing-table.js';
 import { clientCertificateLines, loginLines, sourceLines } from './access-lines.js';
@@ -11,7 +11,7 @@ import { captureLines, templateFormat } from './template-format.js';
 
 export interface FilteredBackend {
   readonly name: string;
-  /** Of the rule. */
+  /** The rule's path. */
   readonly path: PathMatch;
   readonly filters: ProxyFilters;
   /** Where the server of `filters.forwardAuth` is reached. */

@@ -1,4 +1,4 @@
-/** External authentication; see lua/forward-auth.lua. Pure. */
+/** Generates the rules for external authentication. See lua/forward-auth.lua. */
 import type { ForwardAuthFilter } from '../../../networking/proxy/proxy-filters.js';
 import { isSet, literalFormat, quoted, refusal } from './config-text.js';
 import { removeAliasesLine } from './header-lines.js';
@@ -47,7 +47,7 @@ function cookieLines({ alwaysSetsCookies }: ForwardAuthFilter): string[] {
   });
 }
 
-/** The responses for a client that the server has not admitted. `isRefused`: the condition for that. */
+/** The responses for a client that the server did not admit. `isRefused` is the HAProxy condition for that case. */
 export function authRefusalLines({ signIn }: ForwardAuthFilter, isRefused: string): string[] {
   const hasStatus = (status: number) => `${isRefused} { var(txn.auth_status) -m int ${status} }`;
   const unauthorized = refusal(401, 'unauthorized', 'Authentication is required.');

@@ -1,4 +1,4 @@
-/** What an HTTP frontend does with every request before and after it has found the rule. Pure. */
+/** Generates the rules that an HTTP frontend applies to every request, before and after the route lookup. */
 import type { VirtualHost } from '../../../networking/proxy/routing-table.js';
 import { isSet, literalFormat, refusal } from './config-text.js';
 import { IS_SUBREQUEST } from './forward-auth-lines.js';
@@ -7,7 +7,7 @@ import { ASKED_HOST, hasFlag } from './request-rules.js';
 
 export interface Frontend {
   readonly isTls: boolean;
-  /** On this node. */
+  /** The actual port on this node. */
   readonly port: number;
   readonly hosts: readonly VirtualHost[];
   readonly settings: ProxySettings;
@@ -35,17 +35,17 @@ export const openingLines = (frontend: Frontend): string[] => [
   ...forwardedLines(frontend),
   'http-request set-header X-Request-ID %[uuid,regsub(-,,g)] unless { req.fhdr(x-request-id),length gt 0 }',
   'http-request del-header Proxy', // CGI programs would read it as HTTP_PROXY.
-  // After an upgrade to HTTP/2, the client would talk to the endpoint past all rules.
+  // After an upgrade to HTTP/2, the client would bypass all rules.
   'http-request del-header Upgrade if { req.hdr(upgrade) -m str -i h2c h2 }',
-  // Routing uses the normalised path. Endpoints receive the path as it came.
+  // Routing uses the normalized path. Endpoints receive the original one.
   'http-request set-var(txn.path) path',
   "http-request lua.normalize_path if { path -m reg '[^a-zA-Z0-9/_~.-]|/[/.]' }",
   `${BAD_REQUEST} unless ${isSet('path')}`,
 ];
 
 /**
- * HAProxy's parser is relaxed so that it accepts UTF-8 in URLs, as nginx does. These lines refuse what else it then
- * lets through, and host names that HAProxy and a backend could read differently.
+ * HAProxy's parser is relaxed to accept UTF-8 in URLs, as nginx does. These lines reject everything else that it then
+ * lets through, and hostnames that HAProxy and a backend could interpret differently.
  */
 const validationLines = (): string[] => [
   `${BAD_REQUEST} unless { req.ver -m str 1.1 2.0 1.0 } { url -m reg -i '^(https?://[^/?#@]+)?/[^#[:cntrl:] ]*$' }`,
@@ -54,7 +54,7 @@ const validationLines = (): string[] => [
   `http-request set-uri %[pathq] if ${IS_ABSOLUTE}`,
 ];
 
-/** What a client claims about itself is replaced, unless it is a trusted proxy. */
+/** Overwrites the client's forwarding headers, unless the client is a trusted proxy. */
 function forwardedLines({ isTls, port, hosts, settings, hasSubrequests }: Frontend): string[] {
   const { trustedProxies = [] } = settings;
   const canBeTrusted = trustedProxies.length > 0 || hasSubrequests;
@@ -113,7 +113,7 @@ const hasRedirects = (hosts: readonly VirtualHost[]): boolean =>
     [otherwise, ...rules.map(({ action }) => action)].some((one) => one?.kind === 'redirect'),
   );
 
-/** These follow the lookup of the rule. */
+/** These lines follow the route lookup. */
 export function closingLines(frontend: Frontend, portOf: (port: number) => number): string[] {
   const { hsts = DEFAULT_HSTS, allowsUnderscores } = frontend.settings;
   const hasUnusualNames = "{ req.hdr_names(:) -m reg '[^a-zA-Z0-9:-]' }";

@@ -1,25 +1,25 @@
-/** What holds for all that HAProxy serves. Pure. */
+/** Generates the global and defaults sections of HAProxy's configuration. */
 import { REQUEST_LINE } from '../requests/request-line.js';
 import type { EdgePlace } from './compile-table.js';
 import { clientFormat } from './frontend-lines.js';
 import { DEFAULT_HEADER_BYTES, DEFAULT_HEADERS } from './proxy-settings.js';
 import { PIPE_NUMBER } from '../requests/request-pipe.js';
 
-/** Files are named from their own folder, as the path of a socket may have no more than 107 characters. */
+/** Paths are relative to HAProxy's directory, because a socket path is limited to 107 characters. */
 const WORKER_SOCKET = 'worker.sock';
 
-/** So long connections of an older configuration may go on, such as WebSockets. Each configuration of that time keeps 10 MB. */
+/** How long an old worker keeps its connections, such as WebSockets, after a reload. Each old worker holds 10 MB. */
 const LEFT_CONNECTIONS = '1h';
 
 /** The room in each buffer for headers that the proxy adds, such as a client certificate or a user's tokens. */
 const ADDED_HEADER_BYTES = 16 * 1_024;
 
 export interface GlobalNeeds {
-  /** The backend for requests that no rule takes. */
+  /** The backend for requests that match no rule. */
   readonly missing: string;
-  /** Some clients are asked for a certificate, so TLS sessions must not be resumed. */
+  /** Client certificates are requested somewhere, so TLS sessions must not be resumed. */
   readonly asksClients: boolean;
-  /** The largest response headers that a pool has asked for. */
+  /** The largest response header size that a pool requires. */
   readonly headerBytes: number;
   readonly scripts: readonly string[];
 }
@@ -33,7 +33,7 @@ export const globalLines = (
   `  log fd@${PIPE_NUMBER} len 4096 format raw local0`,
   ...(user ? [`  uid ${user.uid}`, `  gid ${user.gid}`] : []),
   `  hard-stop-after ${LEFT_CONNECTIONS}`,
-  '  noreuseport', // Else two programs could have one port, and each half of the requests.
+  '  noreuseport', // Otherwise two processes could share a port, each getting half of the requests.
   `  tune.bufsize ${Math.max(settings.headerBytesMax ?? DEFAULT_HEADER_BYTES, headerBytes) + ADDED_HEADER_BYTES}`,
   `  tune.maxrewrite ${ADDED_HEADER_BYTES}`,
   `  tune.http.maxhdr ${settings.headersMax ?? DEFAULT_HEADERS}`,
@@ -61,7 +61,7 @@ export const globalLines = (
   '  timeout http-keep-alive 75s',
   '  timeout queue 5s',
   '  timeout tunnel 1h',
-  '  option idle-close-on-response', // Kept connections end with an answer, not with a reload.
+  '  option idle-close-on-response', // Close idle connections after a response, not at a reload.
   '  option redispatch 1',
   '  retries 3',
   '  retry-on conn-failure empty-response',

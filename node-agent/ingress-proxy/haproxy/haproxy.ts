@@ -1,4 +1,7 @@
-/** One HAProxy that goes on while its agent is away: a master process, which is found again by its socket, and workers that it replaces at each reload. */
+/**
+ * Controls one HAProxy instance, which outlives the agent: a master process, found again through its socket, and
+ * workers that it replaces on each reload.
+ */
 import { execFile, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -13,7 +16,7 @@ const POLL_MS = 50;
 const DEAF_MS = 1_000;
 const LOG_CHARACTERS_MAX = 2_000;
 
-/** HAProxy's own words. */
+/** The message is HAProxy's own output. */
 export class ProxyRefusedError extends Error {
   override readonly name = 'ProxyRefusedError';
 }
@@ -29,13 +32,13 @@ export class Haproxy {
     this.#sockets = new ProxySockets(folder);
   }
 
-  /** Its master; undefined where none runs. */
+  /** The pid of the master process; undefined if it is not running. */
   async pid(): Promise<number | undefined> {
     const pid = /^(\d+)\s+master/m.exec(await this.#processes())?.[1];
     return pid === undefined ? undefined : Number(pid);
   }
 
-  /** A master that begins anew, as it does at each reload, is deaf for a moment. */
+  /** The master re-executes itself on each reload, and is briefly unresponsive. */
   async #processes(): Promise<string> {
     for (let waitedMs = 0; ; waitedMs += POLL_MS) {
       try {
@@ -47,7 +50,7 @@ export class Haproxy {
     }
   }
 
-  /** Rejects with ProxyRefusedError where the files in that folder make no sense to it. */
+  /** Rejects with ProxyRefusedError if the configuration in the directory is invalid. */
   check(folder: string): Promise<void> {
     return new Promise((resolve, reject) => {
       execFile(this.program, ['-c', '-C', folder, '-f', CONFIG_FILE], (error, _, stderr) => {
@@ -57,7 +60,7 @@ export class Haproxy {
     });
   }
 
-  /** Resolves when it serves what its files say, which have that name. Rejects with ProxyRefusedError. */
+  /** Resolves once HAProxy serves the configuration called `name`. Rejects with ProxyRefusedError. */
   async start(name: string): Promise<void> {
     const logFile = path.join(this.folder, 'haproxy.log');
     const requests = await openForWriter(this.folder);
@@ -76,7 +79,10 @@ export class Haproxy {
     );
   }
 
-  /** Connections go on. Rejects with ProxyRefusedError where the new worker didn't come up; then the old one goes on. */
+  /**
+   * Existing connections survive. Rejects with ProxyRefusedError if the new worker fails; the old one then keeps
+   * serving.
+   */
   async reload(name: string): Promise<void> {
     const failures = await this.#failures();
     await this.#sockets.ask('master.sock', 'reload');
@@ -90,7 +96,7 @@ export class Haproxy {
     return this.#sockets.ask('worker.sock', text, payload);
   }
 
-  /** With its connections. Resolves when it is gone. */
+  /** Terminates HAProxy with its connections. Resolves once it has exited. */
   async end(): Promise<void> {
     const pid = await this.pid();
     if (pid === undefined) return;

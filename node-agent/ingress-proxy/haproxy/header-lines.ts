@@ -1,4 +1,4 @@
-/** Changes to headers, and CORS. Response rules also apply to the proxy's own responses. Pure. */
+/** Generates header modifications and CORS rules. Response rules also apply to the proxy's own responses. */
 import { escapeRegex } from '../../../networking/proxy/canonical-path.js';
 import type { CorsPolicy, HeaderChanges } from '../../../networking/proxy/proxy-filters.js';
 import { hexOf, isSet, literalFormat, quoted } from './config-text.js';
@@ -20,7 +20,7 @@ export const removeAliasesLine = (name: string): string =>
 
 const IS_PREFLIGHT = '{ method OPTIONS } { req.hdr(access-control-request-method) -m found }';
 
-/** These go before every check, so that a page can read why its request was refused. */
+/** These precede every check, so that a page can read why its request was rejected. */
 export function corsLines({ origins, labels, exposed = [], allowsCredentials }: CorsPolicy): string[] {
   const headers = [
     'Access-Control-Allow-Origin %[var(txn.origin)]',

@@ -1,9 +1,9 @@
-/** Rate limits and the size limit of request bodies; see lua/limits.lua. Pure. */
+/** Generates rate limits and the size limit of request bodies. See lua/limits.lua. */
 import type { RateLimitFilter } from '../../../networking/proxy/proxy-filters.js';
 import { isSet, refusal } from './config-text.js';
 import type { SharedParts } from './shared-parts.js';
 
-/** Clients per zone. HAProxy forgets the least recent ones beyond that. */
+/** The number of clients tracked per zone. Beyond that, HAProxy evicts the least recent ones. */
 const CLIENTS_MAX = '100k';
 const EXPIRY_SECONDS_MAX = 86_400;
 

@@ -1,4 +1,4 @@
-/** How the maps of a running HAProxy become others. Pure. */
+/** Computes the runtime API commands that update the maps of a running HAProxy. */
 import { mapLines } from './proxy-files.js';
 import { PAYLOAD_BYTES_MAX, type RuntimeCommand } from './runtime-command.js';
 
@@ -6,19 +6,19 @@ type TextMap = ReadonlyMap<string, string>;
 /** File, before, after. */
 type MapChange = readonly [string, TextMap, TextMap];
 
-/** Stands for the version that the last `prepare map` has made. */
+/** A placeholder for the version that the last `prepare map` created. */
 export const NEWEST = '@newest';
 
-/** Whoever looks for the end of a name tries one key after another. */
+/** Suffix-matching maps are searched in order, so they can only be replaced as a whole. */
 const ORDERED = /any\.map$/;
-/** It names hosts, for which other maps have rules. */
+/** The map of hostnames, whose rules are in the other maps. */
 const NAMES = /\.host\.map$/;
-/** Few keys are changed one by one, so a new host costs the same however many there are. */
+/** Up to this many keys are updated individually, so adding a host costs the same however many there are. */
 const SINGLE_KEYS_MAX = 100;
-/** In a command's own text nothing else would be sure to mean itself. */
+/** Only these characters are safe to use unescaped in a command. */
 const isPlain = (key: string): boolean => /^[\w./*?|:-]+$/.test(key);
 
-/** A host is there only while its rules are, so that no request meets a half. */
+/** A host is added after its rules and removed before them, so that no request sees a partial update. */
 export function mapsChange(changes: readonly MapChange[]): RuntimeCommand[] {
   const differing = changes.filter(([, before, after]) => !isSame(before, after));
   const singles = differing.map((change) => singleKeys(change));
@@ -39,7 +39,7 @@ interface SingleKeys {
   readonly gone: readonly RuntimeCommand[];
 }
 
-/** Undefined where only the whole map will do. */
+/** Returns undefined if the whole map must be replaced. */
 function singleKeys([file, before, after]: MapChange): SingleKeys | undefined {
   if (ORDERED.test(file)) return undefined;
   const [added, others] = [
@@ -60,7 +60,7 @@ function singleKeys([file, before, after]: MapChange): SingleKeys | undefined {
   };
 }
 
-/** At once. */
+/** Replaces the map atomically. */
 const wholeMap = ([file, , after]: MapChange): RuntimeCommand[] => [
   { text: `prepare map ${file}` },
   ...chunksOf(mapLines(after)).map((payload) => ({ text: `add map ${NEWEST} ${file}`, payload })),
