@@ -191,7 +191,7 @@ export class EdgeFollower {
       const { message } = error as Error;
       [this.#isPlanOld, this.#made] = [true, undefined];
       if (message !== this.#problem) {
-        logger.warn({ error: message }, 'the edge does not serve what it should');
+        logger.warn({ error: message }, 'failed to update the ingress proxy');
         this.agent.tellEvent('Warning', 'EdgeFailed', message);
       }
       this.#problem = message;
@@ -267,7 +267,8 @@ export class EdgeFollower {
     const takenFromPods = await takenPlaces(forPods.filter(isFree)); // These do not affect external clients.
     const before = new Set(this.#withheld(table, this.#taken).map(({ place }) => place));
     for (const { place, why } of this.#withheld(table, taken))
-      if (!before.has(place)) this.agent.tellEvent('Warning', 'EdgePortTaken', `The edge isn't at ${place}: ${why}`);
+      if (!before.has(place))
+        this.agent.tellEvent('Warning', 'EdgePortTaken', `The ingress proxy cannot listen on ${place}: ${why}`);
     this.#taken = taken;
     return {
       addresses,

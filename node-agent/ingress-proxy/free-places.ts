@@ -23,11 +23,11 @@ function failureAt(place: string): Promise<string | undefined> {
 export const NO_SUCH_ADDRESS = 'this machine has no such address';
 
 function whyOf(place: string, code: string): string {
-  if (code === 'EACCES') return 'only root may listen there: --edge-ports 8080,8443 takes other ports';
+  if (code === 'EACCES') return 'only root can listen on this port; use --edge-ports 8080,8443 to choose other ports';
   if (code === 'EADDRNOTAVAIL') return NO_SUCH_ADDRESS;
-  if (code !== 'EADDRINUSE') return `nobody can listen there (${code})`;
+  if (code !== 'EADDRINUSE') return `failed to listen (${code})`;
   const holder = holderOf(portOf(place));
-  return `${holder ?? 'another program'} listens there, and keeps it`;
+  return `the port is in use by ${holder ?? 'another process'}`;
 }
 
 /** Describes the listening process, such as `nginx (process 812)`. Undefined if it cannot be inspected without root. */
@@ -37,7 +37,7 @@ function holderOf(port: number): string | undefined {
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
     if (socketsOf(pid).some((inode) => inodes.has(inode))) {
       const isEdge = textOf(`/proc/${pid}/cmdline`).includes('\0unix@master.sock,mode,600\0');
-      return `${isEdge ? "another cluster's edge" : textOf(`/proc/${pid}/comm`).trim()} (process ${pid})`;
+      return `${isEdge ? "another cluster's ingress proxy" : textOf(`/proc/${pid}/comm`).trim()} (process ${pid})`;
     }
   return undefined;
 }

@@ -116,7 +116,7 @@ export class EdgeProxy {
         .catch((error: Error) => error.message);
       newest = /^New version created: (\d+)/m.exec(answer)?.[1]?.replace(/^/, '@') ?? newest;
       if (isTaken(answer)) continue;
-      this.parts.logger.info({ command: text, answer }, 'HAProxy is reloaded, as it takes a change no other way');
+      this.parts.logger.info({ command: text, answer }, 'HAProxy rejected a runtime command; reloading');
       return false;
     }
     this.#deleteLater(gone);

@@ -88,7 +88,7 @@ export class Haproxy {
     await this.#sockets.ask('master.sock', 'reload');
     let looks = 0;
     const hasFailed = async () => ++looks % 10 === 0 && (await this.#failures()) > failures;
-    if (!(await this.#serves(name, hasFailed))) throw new ProxyRefusedError('the new worker of HAProxy did not start');
+    if (!(await this.#serves(name, hasFailed))) throw new ProxyRefusedError('the new HAProxy worker did not start');
   }
 
   /** One command of the runtime API. */

@@ -36,7 +36,7 @@ for (const [text, json] of spellings)
   });
 
 test('not a number has no place in JSON', (t) => {
-  t.throws(() => read('a: 1\nb: .nan\n'), { message: 'yaml: line 2: .nan is no value that JSON has' });
+  t.throws(() => read('a: 1\nb: .nan\n'), { message: 'yaml: line 2: .nan cannot be represented in JSON' });
 });
 
 test('brackets and quotes may go on in lines that are indented less', (t) => {
@@ -84,7 +84,7 @@ const refusals: readonly (readonly [text: string, message: string])[] = [
   ['a: *b\n', "yaml: line 1: unknown anchor 'b' referenced"],
   ['a: @b\n', 'yaml: line 1: found character that cannot start any token: @'],
   ['a: !!int x\n', 'yaml: line 1: cannot decode !!str `x` as a !!int'],
-  ['[a]: 1\n', 'yaml: line 1: invalid map key: a key must be a text'],
+  ['[a]: 1\n', 'yaml: line 1: invalid map key: a key must be a scalar'],
   [
     'a:\u00a0b\nc: d\n',
     'yaml: line 2: mapping values are not allowed in this context; line 1 has a no-break space instead of a space',

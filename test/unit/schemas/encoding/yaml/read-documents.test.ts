@@ -32,7 +32,7 @@ test('errors name the line of the file', (t) => {
 
 test('a text in an old code page is refused, not guessed', (t) => {
   t.throws(() => values(Buffer.from('a: 1\nb: caf\u00e9\n', 'latin1')), {
-    message: 'yaml: line 2: found bytes that are not UTF-8: save the text as UTF-8',
+    message: 'yaml: line 2: invalid UTF-8 bytes: save the file as UTF-8',
   });
 });
 
