@@ -1,4 +1,4 @@
--- Asks an authentication server about a request. The server is reached through one of HAProxy's own listeners, which
+-- Sends an authentication subrequest to a server. The server is reached through one of HAProxy's own listeners, which
 -- takes care of endpoints, TLS and limits, and returns a well-formed HTTP/1.1 response. See forward-auth-lines.ts.
 
 local TIMEOUT_SECONDS = 30
@@ -49,7 +49,7 @@ local function read_response(socket)
   end
 end
 
--- Sets txn.auth_status last, so that an error on the way leaves the request refused.
+-- Sets txn.auth_status last, so that an error on the way leaves the request denied.
 core.register_action('forward_auth', { 'http-req' }, function(txn, address)
   local request, socket = request_of(txn), core.tcp()
   socket:settimeout(TIMEOUT_SECONDS)

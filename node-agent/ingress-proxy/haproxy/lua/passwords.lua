@@ -3,7 +3,7 @@
 local ALPHABET = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 -- The order in which md5crypt writes the bytes of its digest.
 local BYTE_ORDER = { { 1, 7, 13 }, { 2, 8, 14 }, { 3, 9, 15 }, { 4, 10, 16 }, { 5, 11, 6 }, { 12 } }
--- htpasswd accepts no longer password. The limit bounds the work for one request.
+-- The longest password that htpasswd accepts. The limit bounds the work for one request.
 local PASSWORD_BYTES_MAX = 256
 
 local function crypt_base64(digest)

@@ -1,4 +1,4 @@
--- Normalises request paths for routing, and refuses those that a backend could read as another, guarded path.
+-- Normalizes request paths for routing, and rejects those that a backend could read as another, guarded path.
 -- HAProxy continues after an error in an action, so each action reports success in a variable that the caller checks.
 
 -- As in nginx. Encoding triples the length at most, and the result must fit HAProxy's buffers uncut.
@@ -34,7 +34,7 @@ local function resolve_dots(path)
   return '/' .. table.concat(segments, '/'), escapes
 end
 
--- Sets txn.path to the path as nginx routes it, or leaves it unset for a path that nginx refuses.
+-- Sets txn.path to the path as nginx routes it, or leaves it unset for a path that nginx rejects.
 -- txn.spelled keeps the client's escapes, such as %2F, for rewrites. It is set only if no segment is a dot segment.
 core.register_action('normalize_path', { 'http-req' }, function(txn)
   txn:unset_var('txn.path')
@@ -72,7 +72,7 @@ local STEPS = {
   end,
 }
 
--- Limits of the work for one request. A path that exceeds them is refused.
+-- Limits of the work for one request. A path that exceeds them is rejected.
 local READINGS_MAX, READING_BYTES_MAX = 256, 128 * 1024
 
 -- Every path that some sequence of steps turns this one into, or nil if there are too many.
@@ -108,7 +108,7 @@ local function matches(rule, path, is_lenient)
   return value == '/' or path == value or path:sub(1, #value + 1) == value .. '/'
 end
 
--- Whether a rule with other access rules than `chosen` would take this path.
+-- Whether this path would match a rule whose access rules differ from those of `chosen`.
 local function is_guarded_otherwise(chosen, path, is_lenient)
   for _, rule in ipairs(chosen.siblings) do
     if matches(rule, path, is_lenient) then
