@@ -1,4 +1,4 @@
-/** Gateways, their routes and what else decides about them, as this node has heard it. */
+/** This node's subscriptions to Gateways, their routes and related objects. */
 import { type GatewayPlan, planGateways } from '../../networking/gateway-api/gateway-plan.js';
 import {
   gatewayCaConfigMaps,
@@ -47,14 +47,14 @@ export class HeardGateways {
     return this.#all.every(({ position }) => position !== INITIAL_POSITION);
   }
 
-  /** Keys of those that served Gateways name. */
+  /** The keys of the Secrets that served Gateways refer to. */
   get secrets(): string[] {
     const own = this.#own;
     const sets = own.length > 0 ? [...this.#sets.items] : [];
     return [...own, ...sets].flatMap(([key, one]) => gatewaySecrets(key, one));
   }
 
-  /** Keys of ConfigMaps. */
+  /** The keys of the CA ConfigMaps that Gateways and policies refer to. */
   get authorities(): string[] {
     const own = this.#own;
     const policies = own.length > 0 ? [...this.#policies.items] : [];

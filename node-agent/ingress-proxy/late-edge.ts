@@ -1,4 +1,4 @@
-/** Opens this node's edge once somebody wants something from outside, and reads its code only then. */
+/** Starts this node's ingress proxy, and loads its code, only once there is something to serve. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
@@ -20,24 +20,24 @@ export interface EdgeParts {
   readonly node: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Where its HAProxy has its files. */
+  /** HAProxy's directory. */
   readonly folder: string;
-  /** Where it listens unless somebody says it. */
+  /** The default listen addresses. */
   readonly addresses: readonly string[];
-  /** Where clients reach it then. */
+  /** The addresses at which clients reach the proxy. */
   readonly reachedAt: readonly string[];
-  /** Instead of 80 and 443. */
+  /** Replacements for ports 80 and 443. */
   readonly ports?: Readonly<Record<number, number>> | undefined;
   readonly settings?: ProxySettings | undefined;
-  /** HAProxy's path, or why there is none. May ask whoever sits at the terminal, and install it. */
+  /** Returns HAProxy's path, or why it is unavailable. May prompt on the terminal to install it. */
   readonly program: () => Promise<{ readonly path: string } | { readonly why: string }>;
-  /** The log of all requests. */
+  /** The access log. */
   readonly requestLog: LogPlace;
-  /** PEM with its key, for hosts that have none. */
+  /** Creates the fallback certificate and its key, in PEM. */
   readonly makeCertificate: () => Promise<string>;
 }
 
-/** The agent, as far as the edge needs it. */
+/** What the ingress proxy needs from the node agent. */
 export interface EdgeAgent {
   readonly feeds: HeardFeeds;
   readonly edgeSecrets: ConfigSource<Secret>;
@@ -52,13 +52,13 @@ export class LateEdge {
   #podsAddress: string | undefined;
   #said: IngressProxyCondition | undefined;
 
-  /** `isLeft`: HAProxy may run since an earlier start. */
+  /** `isLeft` is true if HAProxy may still be running from an earlier start. */
   constructor(
     private readonly parts: EdgeParts,
     private readonly isLeft: boolean,
   ) {}
 
-  /** `isOff`: nothing is served, whatever there is. */
+  /** `isOff` disables the proxy, whatever objects exist. */
   follow(agent: EdgeAgent, isOff = false): void {
     if (isOff) {
       if (this.isLeft)
@@ -79,34 +79,34 @@ export class LateEdge {
     look();
   }
 
-  /** From now on pods of this machine find its hosts there, and nobody else does. Repeatable. */
+  /** Also serves on an address that only this node's pods can reach. Idempotent. */
   openToPods(address: string): void {
     this.#podsAddress = address;
     this.#opened?.openToPods(address);
   }
 
-  /** Where pods find a host that is served here; undefined for names of others. */
+  /** The address at which pods reach a hostname that is served here; undefined for other names. */
   readonly placeFor = (name: string): string | undefined => this.#opened?.placeFor(name);
 
-  /** Whether it may still send new clients to this address, in the belief that its pod stays. */
+  /** Whether the proxy may still send new clients to this address as a regular endpoint. */
   readonly countsOn = (address: string): boolean => this.#opened?.countsOn(address) ?? this.#follower !== undefined;
 
-  /** In the node's conditions; undefined while nobody wants anything. */
+  /** The Node condition; undefined while there is nothing to serve. */
   get said(): IngressProxyCondition | undefined {
     return this.#said;
   }
 
-  /** Undefined where nothing was wanted yet. */
+  /** Undefined until the proxy has started. */
   readonly told = async (): Promise<IngressProxyStatus | undefined> => (await this.#follower)?.told();
 
-  /** For Prometheus; empty where nothing was wanted yet. */
+  /** Prometheus metrics; empty until the proxy has started. */
   readonly metrics = (): string => this.#opened?.metrics() ?? '';
 
-  /** The last lines of its access log; undefined where nothing was wanted yet. */
+  /** The last lines of the access log; undefined until the proxy has started. */
   readonly lastRequests = async (lines: number): Promise<string | undefined> =>
     (await this.#follower)?.requests.tail(lines);
 
-  /** What serves goes on. */
+  /** Stops reconciling. HAProxy keeps running. */
   async stop(): Promise<void> {
     await (await this.#follower)?.stop();
   }
@@ -116,7 +116,7 @@ export class LateEdge {
     const follower = new Follower(this.parts, agent, (edge) => this.#say(edge, agent));
     if (this.#podsAddress) follower.openToPods(this.#podsAddress);
     this.#opened = follower;
-    agent.statusChanged(); // The answer to a heartbeat brings what nobody here has heard yet.
+    agent.statusChanged(); // The heartbeat's response delivers the newly subscribed feeds.
     return follower;
   }
 

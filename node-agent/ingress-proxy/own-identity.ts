@@ -1,4 +1,4 @@
-/** What an edge is on its machine: the user that it runs as, and the certificate that it shows for hosts that have none. */
+/** The ingress proxy's identity on its node: the user that it runs as, and its fallback certificate. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,19 +6,19 @@ import { OWN_CERTIFICATE } from './haproxy/certificate-files.js';
 
 const RENEW_MS = 30 * 86_400_000;
 
-/** The same as before while it is good: people may have told their browsers to take it. */
+/** Reuses the existing certificate while it is valid, because users may have told their browsers to trust it. */
 export async function ownCertificate(folder: string, nowMs: number, make: () => Promise<string>): Promise<string> {
   try {
     const kept = readFileSync(path.join(folder, OWN_CERTIFICATE), 'utf8');
     const { validFromDate, validToDate } = new X509Certificate(kept);
     if (validFromDate.getTime() <= nowMs && validToDate.getTime() > nowMs + RENEW_MS) return kept;
   } catch {
-    // There is none yet.
+    // There is no certificate yet.
   }
   return make();
 }
 
-/** Debian's package brings a user of that name. Undefined for who isn't root, and can't become another. */
+/** Debian's package creates the user `haproxy`. Undefined if the agent is not root and so cannot switch users. */
 export function ownUser(): { readonly uid: number; readonly gid: number } | undefined {
   if (process.geteuid?.() !== 0) return undefined;
   const users = readFileSync('/etc/passwd', 'utf8')

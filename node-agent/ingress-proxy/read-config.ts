@@ -1,24 +1,27 @@
-/** Secrets and ConfigMaps that the edge needs on this node: read when an Ingress or Gateway names them, and again when they change. */
+/**
+ * Caches the Secrets and ConfigMaps that this node's ingress proxy needs. Each is read when an Ingress or Gateway
+ * refers to it, and again when it changes.
+ */
 import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 
 export interface ConfigSource<Stored> {
-  /** Undefined where there is none. Rejects where the control plane doesn't answer. */
+  /** Returns undefined if the object does not exist. Rejects if the control plane does not respond. */
   read(namespace: string, name: string): Promise<Stored | undefined>;
   onChange(listener: (key: ObjectKey) => void): void;
 }
 
-/** A change may not have been heard of. */
+/** The refresh interval, in case a change notification was missed. */
 const AGAIN_MS = 60_000;
-/** Many are asked for again less often: the control plane has ten questions a second of each node at most. */
+/** The interval grows with the number of objects, so that a node sends at most ten requests per second. */
 const AGAIN_EACH_MS = 100;
 const ASKS_MAX = 50;
 
 export class ReadConfig<Stored extends KubeObject, Item> {
   readonly known = new Map<ObjectKey, Item>();
-  /** Of which version `known` is. */
+  /** The resourceVersion of each item in `known`. */
   readonly #versions = new Map<ObjectKey, string | undefined>();
-  /** When it was read last, by a clock that only grows. */
+  /** When each object was last read, on the monotonic clock. */
   readonly #readMs = new Map<ObjectKey, number>();
 
   constructor(
@@ -30,12 +33,12 @@ export class ReadConfig<Stored extends KubeObject, Item> {
     return [...this.#readMs.values()].some((readMs) => nowMs - readMs > this.#againMs);
   }
 
-  /** False where nobody needs it here. */
+  /** Invalidates an object. Returns false if it is not needed here. */
   changed(key: ObjectKey): boolean {
     return this.#readMs.delete(key);
   }
 
-  /** Answers whether anything is another now. Rejects where one can't be read; what is known of it stays. */
+  /** Returns whether anything changed. Rejects if an object cannot be read; its cached value is kept. */
   async follow(keys: ReadonlySet<ObjectKey>, nowMs: number): Promise<boolean> {
     for (const key of this.#readMs.keys()) if (!keys.has(key)) this.#readMs.delete(key);
     for (const key of this.known.keys()) if (!keys.has(key)) this.#forget(key);
@@ -49,7 +52,7 @@ export class ReadConfig<Stored extends KubeObject, Item> {
     return isOther;
   }
 
-  /** The same for all that was read before. */
+  /** Like `follow`, for all objects that were read before. */
   again(nowMs: number): Promise<boolean> {
     return this.follow(new Set(this.#readMs.keys()), nowMs);
   }
@@ -60,9 +63,9 @@ export class ReadConfig<Stored extends KubeObject, Item> {
 
   async #read(key: ObjectKey, nowMs: number): Promise<boolean> {
     const [namespace, name] = [key.slice(0, key.indexOf('/')), key.slice(key.indexOf('/') + 1)];
-    this.#readMs.set(key, nowMs); // A change while it is on its way takes this back.
+    this.#readMs.set(key, nowMs); // A change during the read invalidates this.
     try {
-      // References are free text, and a question that is refused would keep all others from being served.
+      // References are free text, and one rejected request would keep everything else from being served.
       const stored = dns1123Subdomain(name).length === 0 ? await this.source.read(namespace, name) : undefined;
       if (!stored) return this.#forget(key);
       const version = stored.metadata.resourceVersion;
@@ -71,7 +74,7 @@ export class ReadConfig<Stored extends KubeObject, Item> {
       this.#versions.set(key, version);
       return true;
     } catch (error) {
-      if (this.#readMs.has(key)) this.#readMs.set(key, Number.NEGATIVE_INFINITY); // It is still needed, and due at once.
+      if (this.#readMs.has(key)) this.#readMs.set(key, Number.NEGATIVE_INFINITY); // Still needed, and due immediately.
       throw error;
     }
   }

@@ -1,12 +1,12 @@
-/** Ends an HAProxy that an agent has left. */
+/** Terminates an HAProxy that an agent left running. */
 import { existsSync, rmSync } from 'node:fs';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { Haproxy } from './haproxy/haproxy.js';
 
-/** The timers of the clock let a process end that has nothing else to do. */
+/** The clock's timers are unreferenced, so the process needs another timer to stay alive. */
 const AWAKE_MS = 1_000;
 
-/** With its files. Repeatable. */
+/** Also deletes HAProxy's files. Idempotent. */
 export async function removeEdge(folder: string): Promise<void> {
   if (!existsSync(folder)) return;
   const haproxy = new Haproxy('', folder, new SystemClock());

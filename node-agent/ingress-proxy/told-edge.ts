@@ -1,4 +1,4 @@
-/** A node's answer to `troupe edge`. Keys stay here. Pure. */
+/** Builds a node's status for `troupe edge`. Private keys are left out. */
 import { X509Certificate } from 'node:crypto';
 import type { RoutingWarning } from '../../networking/proxy/routing-plan.js';
 import type { ProxyCertificate, RoutingTable } from '../../networking/proxy/routing-table.js';
@@ -45,7 +45,7 @@ export function toldEdge({ listeners, pools, certificates }: RoutingTable, state
 const withoutPasswords = (listeners: RoutingTable['listeners']): RoutingTable['listeners'] =>
   JSON.parse(JSON.stringify(listeners, (key, value: unknown) => (key === 'hash' ? '' : value)));
 
-/** Host → when its certificate ends, in seconds since 1970. */
+/** The expiry of each host's certificate, in Unix seconds. */
 export function certificateEnds({ listeners, certificates }: RoutingTable): ReadonlyMap<string, number> {
   const names = listeners.flatMap(({ serves }) => (serves.protocol === 'TLS' ? serves.names : []));
   return new Map(
@@ -56,7 +56,7 @@ export function certificateEnds({ listeners, certificates }: RoutingTable): Read
   );
 }
 
-/** Many hosts may have one, and Prometheus asks all the time. */
+/** Cached, because many hosts may share a certificate and Prometheus scrapes often. */
 const ends = new WeakMap<ProxyCertificate, number>();
 
 function endOf(certificate: ProxyCertificate): number {

@@ -1,6 +1,6 @@
 /**
- * Refuses requests for a host in a connection that was opened for one of another listener (421, RFC 9110): browsers share connections among all names of a certificate. They try
- * again with a new one. Pure.
+ * Responds with 421 (RFC 9110) to a request whose host belongs to a different listener than the connection's server
+ * name. Browsers reuse a connection for all names in its certificate, and retry with a new one after a 421.
  */
 import type { TlsService } from '../../../networking/proxy/routing-table.js';
 import { hostKey } from './request-rules.js';
@@ -10,12 +10,13 @@ export interface ScopeRules {
   readonly maps: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }
 
-/** Of an Ingress. */
+/** The scope of Ingress hosts. */
 const UNSCOPED = '-';
 
-/** Stands behind the lines that find the host. Nothing where all belongs together. */
+/** These lines follow the host lookup. There are none if all hosts share one scope. */
 export function scopeRules(listener: string, { names, hosts }: TlsService): ScopeRules {
-  const isGuarded = names.some(({ clients, requested }) => (clients ?? requested) !== undefined); // Nobody gets there by another name.
+  // Such a host must not be reachable through another name.
+  const isGuarded = names.some(({ clients, requested }) => (clients ?? requested) !== undefined);
   if (!isGuarded && new Set(hosts.flatMap(({ scope }) => scope ?? [])).size < 2) return { lines: [], maps: new Map() };
   const file = (name: string) => `${listener}.scope-${name}.map`;
   const [exact, below, any] = [new Map<string, string>(), new Map<string, string>(), new Map<string, string>()];
@@ -24,7 +25,8 @@ export function scopeRules(listener: string, { names, hosts }: TlsService): Scop
   )) {
     if (name === '') continue;
     if (!name.startsWith('*.')) exact.set(name, scope);
-    // HAProxy asks for a certificate only where the wildcard stands for one label, so a deeper name must not get its scope.
+    // HAProxy requests a client certificate only if the wildcard matches one label, so a deeper name must not get its
+    // scope.
     else if ((clients ?? requested) !== undefined) below.set(name.slice('*.'.length), scope);
     else any.set(name.slice('*'.length), scope);
   }

@@ -1,4 +1,4 @@
-/** Pods come and go far more often than rules: where nothing but ends has changed, the rest is taken as it was. Pure. */
+/** Endpoints change far more often than rules. If only endpoints changed, the other generated files are reused. */
 import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
 import type { RoutingTable } from '../../../networking/proxy/routing-table.js';
 import type { EdgePlace } from './compile-table.js';
@@ -6,14 +6,14 @@ import { serversOf } from './pool-servers.js';
 import type { ProxyFiles } from './proxy-files.js';
 import { isSoundPool } from './sound-table.js';
 
-/** A table, and what was made of it. */
+/** A routing table with the files compiled from it. */
 export interface MadeFiles {
   readonly table: RoutingTable;
   readonly place: EdgePlace;
   readonly files: ProxyFiles;
 }
 
-/** Undefined where more has changed. What isn't the same object counts as changed. */
+/** Returns undefined if more than endpoints changed. Listeners and certificates are compared by identity. */
 export function withMovedEnds(made: MadeFiles, table: RoutingTable, place: EdgePlace): MadeFiles | undefined {
   const { table: before, files } = made;
   if (before.listeners !== table.listeners || before.certificates !== table.certificates) return undefined;

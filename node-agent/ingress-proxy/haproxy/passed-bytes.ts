@@ -1,4 +1,7 @@
-/** Connections that go to their ends as they are: TLS by the server name of its first message, and plain TCP. Pure. */
+/**
+ * Frontends that forward raw connections to endpoints: TLS, routed by the server name in the ClientHello, and plain
+ * TCP.
+ */
 import { createHash } from 'node:crypto';
 import type { ServerName, WeightedTarget, TlsService } from '../../../networking/proxy/routing-table.js';
 import type { BackendBook } from './backend-book.js';
@@ -9,26 +12,32 @@ export interface PassedBytes {
   readonly maps: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }
 
-/** A client that says nothing is no client of TLS. */
+/** How long to wait for the ClientHello. */
 const HELLO = '5s';
 
-/** Where the connections come back whose TLS ends here. Names of that kind belong to the whole machine, so they say whose they are. */
+/**
+ * The abstract socket of an inner frontend. Abstract socket names are shared by the whole machine, so they include a
+ * hash that identifies this proxy.
+ */
 export const innerPlace = (listener: string, ownCertificate: string): string =>
   `abns@troupe-${createHash('sha256').update(ownCertificate).digest('hex').slice(0, 16)}-${listener}`;
 
-/** Whether HAProxy must see the server name before it knows what a connection is. */
+/** Whether HAProxy must read the server name to decide how to handle a connection. */
 export const goesByName = ({ names }: TlsService): boolean => names.some(({ mode }) => mode !== 'http');
 
-/** Whether there may be requests. */
+/** Whether the listener may receive HTTP requests. */
 export const hasRequests = ({ names, otherNames }: TlsService): boolean =>
   otherNames === 'serve' || names.some(({ mode }) => mode === 'http');
 
 const isEnded = ({ mode }: ServerName): boolean => mode === 'tcp';
 
-/** Those whose bytes are passed on without their TLS. */
+/** The names for which TLS is terminated and the decrypted bytes are forwarded. */
 export const endedNames = ({ names }: TlsService): readonly ServerName[] => names.filter(isEnded);
 
-/** The first frontend of a TLS listener. What it doesn't pass goes to one of those inside, with the client's address. `ownCertificate`: see innerPlace. */
+/**
+ * The outer frontend of a TLS listener. Connections that are not passed through go to an inner frontend, with the
+ * client's address. For `ownCertificate`, see `innerSocketAddress`.
+ */
 export function passedTls(
   listener: string,
   serves: TlsService,
@@ -61,7 +70,7 @@ export function passedTls(
 
 export const endedId = (listener: string): string => `${listener}.ended`;
 
-/** Ends TLS, and passes on what is in it. */
+/** The frontend that terminates TLS and forwards the decrypted bytes. */
 export function endedTls(
   listener: string,
   names: readonly ServerName[],
@@ -85,7 +94,7 @@ export function endedTls(
   };
 }
 
-/** The closest name decides. `sni`: what fetches that of a connection. */
+/** The most specific name wins. `sni` is the HAProxy fetch for the connection's server name. */
 function waysByName(
   id: string,
   names: readonly ServerName[],
@@ -136,7 +145,7 @@ export function passedTcp(
   ];
 }
 
-/** Backends of connections. Where there are several for one name, each connection draws its own. */
+/** The backends for TCP connections. If a name has several, each connection picks one at random by weight. */
 class DrawnWays {
   readonly #splits = new Map<string, Split>();
 

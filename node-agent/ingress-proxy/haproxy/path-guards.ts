@@ -1,7 +1,7 @@
 /**
- * On a host whose paths have different access rules, a backend could read a path as a guarded one although the proxy
- * routed it elsewhere: `/ADMIN`, `/admin;x`, `/admin/../x`. This generates the data by which lua/paths.lua refuses
- * such requests. Pure.
+ * On a host whose paths have different access rules, a backend could interpret a path as a guarded one although the
+ * proxy routed it elsewhere: `/ADMIN`, `/admin;x`, `/admin/../x`. This generates the data that lua/paths.lua uses to
+ * reject such requests.
  */
 import { hash } from 'node:crypto';
 import type { VirtualHost, ProxyListener } from '../../../networking/proxy/routing-table.js';

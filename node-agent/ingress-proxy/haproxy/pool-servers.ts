@@ -1,4 +1,4 @@
-/** The ends of a pool as HAProxy's servers. Pure. */
+/** Converts the endpoints of a pool to HAProxy servers. */
 import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
 import { fileOf } from './certificate-files.js';
 import { placeText } from './config-text.js';
@@ -7,7 +7,10 @@ import { ASKED_HOST } from './request-rules.js';
 
 export const authoritiesFile = (pool: string): string => `${pool}.ca.pem`;
 
-/** By their names. One that has gone may be there still when another Service gets its backend: so an end that is spoken to otherwise has another name. */
+/**
+ * Keyed by server name. A removed server may still exist when another Service reuses its backend, so the name includes
+ * the protocol.
+ */
 export function serversOf(id: string, pool: BackendPool): Map<string, ProxyServer> {
   const { protocol, affinity, ends } = pool;
   const options = optionsOf(id, pool);

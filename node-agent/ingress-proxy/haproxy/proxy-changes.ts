@@ -1,9 +1,9 @@
-/** What a running HAProxy has to be told so that it does what its new files say. Pure. */
+/** Computes the runtime API commands that bring a running HAProxy in line with its new files. */
 import { mapsChange } from './map-changes.js';
 import { listLine, type ProxyBackend, type ProxyFiles, type ProxyServer, serverLine } from './proxy-files.js';
 import { PAYLOAD_BYTES_MAX, type RuntimeCommand } from './runtime-command.js';
 
-/** Undefined where only a reload does it. `gone` servers can be deleted once their last connections have ended. */
+/** A change that needs no reload. The `gone` servers can be deleted once their last connections have closed. */
 export interface RuntimeChange {
   readonly commands: readonly RuntimeCommand[];
   /** `BACKEND/SERVER` */
@@ -25,7 +25,7 @@ export function runtimeChange(before: ProxyFiles, after: ProxyFiles): RuntimeCha
     ...lists.flatMap((part) => part ?? []),
     ...missingIn(after.certificates, before.certificates).map(([file]) => ({ text: `del ssl cert ${file}` })),
     ...mapsChange(changedIn(before.maps, after.maps)),
-    // Nobody is led there any more.
+    // Nothing routes to these servers any more.
     ...gone.map((server) => ({ text: `set server ${server} state maint` })),
   ];
   if (commands.some(({ payload = '' }) => Buffer.byteLength(payload) > PAYLOAD_BYTES_MAX)) return undefined;
@@ -35,7 +35,7 @@ export function runtimeChange(before: ProxyFiles, after: ProxyFiles): RuntimeCha
 const isEqual = (one: unknown, other: unknown): boolean =>
   one === other || JSON.stringify(one) === JSON.stringify(other);
 
-/** What is the same object has not changed. */
+/** Compares by identity. */
 const changedIn = <Value>(before: ReadonlyMap<string, Value>, after: ReadonlyMap<string, Value>) =>
   [...after].flatMap(([key, next]): [string, Value, Value][] => {
     const one = before.get(key)!;
@@ -59,7 +59,7 @@ function newCertificate([file, text]: readonly [string, string]): RuntimeCommand
   ];
 }
 
-/** New certificates come before old ones go: a name always has one. */
+/** New certificates are added before old ones are removed, so a name always has one. */
 function listChange(
   file: string,
   before: ReadonlyMap<string, readonly string[]>,
@@ -68,7 +68,7 @@ function listChange(
   const stays = [...before].filter(([certificate]) => after.has(certificate));
   if (!stays.every(([certificate, names]) => isEqual(names, after.get(certificate)))) return undefined;
   const [first] = before.keys();
-  if (first !== after.keys().next().value) return undefined; // It is for clients that name nobody.
+  if (first !== after.keys().next().value) return undefined; // The first entry is the default certificate.
   return [
     ...missingIn(before, after).map((line) => ({ text: `add ssl crt-list ${file}`, payload: `${listLine(line)}\n` })),
     ...missingIn(after, before).map(([certificate]) => ({ text: `del ssl crt-list ${file} ${certificate}` })),
@@ -90,7 +90,7 @@ function serverChange(name: string, before: ProxyBackend, after: ProxyBackend): 
   );
   return {
     commands: [
-      // One that has gone a moment ago may be there still, and at rest.
+      // A recently removed server may still exist, in maintenance mode.
       ...come.flatMap((one) => [
         { text: `add server ${name}/${serverLine(...one)}` },
         weigh(one),

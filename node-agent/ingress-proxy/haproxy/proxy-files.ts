@@ -1,40 +1,40 @@
-/** All that HAProxy reads, as data: two of them can be compared, to see what a running one has to be told. */
+/** Everything that HAProxy reads, as data. Comparing two versions yields the commands for a running HAProxy. */
 
 export interface ProxyFiles {
-  /** The configuration but for the backends. */
+  /** The configuration without the backends. */
   readonly lines: readonly string[];
   readonly backends: ReadonlyMap<string, ProxyBackend>;
-  /** By file: keys and their values. Where the order counts, the first that matches is taken. */
+  /** Map entries by file name. In ordered maps, the first match wins. */
   readonly maps: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /** By file: PEM, certificates first. */
+  /** PEM by file name, with certificates before keys. */
   readonly certificates: ReadonlyMap<string, string>;
-  /** By file: Lua. The configuration names each, and the content under a name never changes while an agent runs. */
+  /** Lua scripts by file name. The configuration names each, and a name's content never changes while an agent runs. */
   readonly scripts: ReadonlyMap<string, string>;
-  /** By file: which certificates a listener has, and for which server names. */
+  /** The crt-lists by file name: each listener's certificates with their server names. */
   readonly lists: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 }
 
 export interface ProxyBackend {
-  /** Whose ends it has. */
+  /** The id of the pool that provides the endpoints. */
   readonly pool?: string;
-  /** It carries bytes, whatever they are. */
+  /** The backend forwards raw TCP. */
   readonly isTcp?: boolean;
   readonly lines: readonly string[];
   readonly servers: ReadonlyMap<string, ProxyServer>;
-  /** HAProxy takes no new servers of this kind while it runs. */
+  /** HAProxy cannot add servers to this backend at run time. */
   readonly isFixed?: boolean;
 }
 
 export interface ProxyServer {
   readonly place: string;
   readonly options: string;
-  /** 0: for clients that it has already. */
+  /** 0: the server only keeps its existing clients. */
   readonly weight: 0 | 1;
 }
 
 export const CONFIG_FILE = 'haproxy.cfg';
 
-/** By the names of the files. */
+/** Renders all files, keyed by file name. */
 export function textsOf(files: ProxyFiles): Map<string, string> {
   return new Map([
     ...files.certificates,
@@ -45,7 +45,7 @@ export function textsOf(files: ProxyFiles): Map<string, string> {
   ]);
 }
 
-/** Pods come and go, and nothing but the configuration changes with them. */
+/** Caches rendered maps and lists, which endpoint changes do not affect. */
 const written = new WeakMap<object, string>();
 
 function writtenOnce(part: object, linesOf: () => readonly string[]): string {

@@ -1,17 +1,19 @@
-/** The files of an HAProxy. They hold keys, so nobody else may read them, and none is ever half written. */
+/**
+ * HAProxy's directory. Its files contain private keys, so only the owner can read them. Each is replaced atomically.
+ */
 import { createHash } from 'node:crypto';
 import { linkSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { CONFIG_FILE } from './proxy-files.js';
 import { PIPE_FILE } from '../requests/request-pipe.js';
 
-/** What the running one does: the mark of its texts. */
+/** Holds the fingerprint of the files that the running HAProxy has applied. */
 const APPLIED_FILE = 'applied';
 const NEXT_FOLDER = 'next';
 const ownFiles: readonly string[] = [APPLIED_FILE, NEXT_FOLDER, PIPE_FILE, 'haproxy.log', 'master.sock', 'worker.sock'];
 
 export class ProxyFolder {
-  /** What this agent has written to the files that are in use. */
+  /** The contents that this agent wrote to the active files. */
   #texts: ReadonlyMap<string, string> = new Map();
   #nextTexts: ReadonlyMap<string, string> = new Map();
 
@@ -23,7 +25,7 @@ export class ProxyFolder {
     return path.join(this.path, NEXT_FOLDER);
   }
 
-  /** Beside those that are in use: what differs from them, or all, so that it can be checked. */
+  /** Stages the files that differ from the active ones, or all files (`isWhole`) so that they can be checked. */
   writeNext(texts: ReadonlyMap<string, string>, isWhole: boolean): void {
     rmSync(this.next, { recursive: true, force: true });
     mkdirSync(this.next, { mode: 0o700 });
@@ -36,7 +38,7 @@ export class ProxyFolder {
     this.#nextTexts = texts;
   }
 
-  /** In place of those that are in use, each at once; the configuration comes last. */
+  /** Replaces the active files with the staged ones, each atomically and the configuration last. */
   takeNext(): void {
     const names = readdirSync(this.next).sort((a, b) => Number(a === CONFIG_FILE) - Number(b === CONFIG_FILE));
     for (const name of names) renameSync(path.join(this.next, name), path.join(this.path, name));
@@ -68,7 +70,7 @@ export class ProxyFolder {
   }
 }
 
-/** Says whether two sets of texts are the same. Most files stay as they are, so each is read once. */
+/** Computes a fingerprint of a set of files. Most files do not change, so their digests are cached. */
 export class Marks {
   #known = new Map<string, { readonly text: string; readonly digest: string }>();
 

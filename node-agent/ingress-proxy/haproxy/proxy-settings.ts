@@ -7,7 +7,7 @@ export interface ProxySettings {
   readonly proxyProtocol?: readonly string[] | undefined;
   /** The value of Strict-Transport-Security, or `off`. */
   readonly hsts?: string | undefined;
-  /** Of all headers of one request or response together. */
+  /** The maximum total size of the headers of one request or response. */
   readonly headerBytesMax?: number | undefined;
   readonly headersMax?: number | undefined;
   /** Ingresses forward headers with underscores and dots in their names, as Gateways always do. */

@@ -1,4 +1,4 @@
-/** Asks an HAProxy by the sockets in its folder. */
+/** Sends commands to HAProxy through the sockets in its directory. */
 import { closeSync, constants, openSync } from 'node:fs';
 import { connect } from 'node:net';
 
@@ -14,10 +14,10 @@ export class ProxySockets {
     this.#folder = openSync(folder, constants.O_RDONLY | constants.O_DIRECTORY);
   }
 
-  /** Rejects where nobody answers. */
+  /** Rejects if HAProxy does not respond. */
   ask(socket: ProxySocket, text: string, payload?: string): Promise<string> {
     const { promise, resolve, reject } = Promise.withResolvers<string>();
-    // The folder's own path may be longer than the kernel takes for a socket.
+    // The directory's path may exceed the kernel's limit for socket paths.
     const connection = connect({ path: `/proc/self/fd/${this.#folder}/${socket}` });
     let answer = '';
     connection.setEncoding('utf8');

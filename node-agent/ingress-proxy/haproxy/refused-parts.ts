@@ -1,26 +1,29 @@
-/** What HAProxy has refused of a table, such as a rule with half a regular expression or a certificate with a weak key: the rest is served without it until it is mended. Pure. */
+/**
+ * Tracks the parts of a table that HAProxy rejected, such as a rule with an invalid regular expression or a certificate
+ * with a weak key. The rest is served without them until they are fixed.
+ */
 import type { VirtualHost, ProxyRule, RoutingTable } from '../../../networking/proxy/routing-table.js';
 import { failClosed } from '../../../networking/proxy/guarded-rules.js';
 import { CONFIG_FILE } from './proxy-files.js';
 
 interface Refused {
-  /** What people call it. */
+  /** A description for users. */
   readonly source: string;
-  /** The rule as it was; empty for a certificate, since another one has another id. */
+  /** The rejected rule as JSON. Empty for a certificate, since a changed one has a new id. */
   readonly text: string;
 }
 
 const HOLDERS_MAX = 5;
 
 export class RefusedParts {
-  /** By the ids of rules and certificates. */
+  /** Keyed by rule or certificate id. */
   readonly #parts = new Map<string, Refused>();
 
   get sources(): string[] {
     return Array.from(this.#parts.values(), ({ source }) => source);
   }
 
-  /** Each new try costs a check, so pods that come and go are no reason for one. */
+  /** Retries the parts that changed. Each retry costs a configuration check, so endpoint changes do not count. */
   forgetChanged(table: RoutingTable): void {
     if (this.#parts.size === 0) return;
     const rules = rulesOf(table);
@@ -31,7 +34,7 @@ export class RefusedParts {
     }
   }
 
-  /** Answers whether the message speaks of anything that wasn't refused before. `config`: what it is about. */
+  /** Records the parts that HAProxy's error `message` about `config` blames. Returns whether any is new. */
   note(message: string, config: string, table: RoutingTable): boolean {
     const before = this.#parts.size;
     const rules = rulesOf(table);
@@ -43,7 +46,7 @@ export class RefusedParts {
     return this.#parts.size > before;
   }
 
-  /** A name whose certificate is refused has the node's own. */
+  /** Removes the rejected parts. A name whose certificate was rejected gets the node's self-signed one. */
   without(table: RoutingTable): RoutingTable {
     if (this.#parts.size === 0) return table;
     const isLeft = (id: string) => !this.#parts.has(id);
@@ -64,7 +67,7 @@ export class RefusedParts {
     return { ...table, listeners, certificates };
   }
 
-  /** The path of a refused rule may be the invalid part if it is a regular expression. */
+  /** If a rejected rule's path is a regular expression, it may be the invalid part. */
   #served(rule: ProxyRule): ProxyRule[] {
     return this.#parts.has(rule.id) ? failClosed(rule, rule.path.kind !== 'regex') : [rule];
   }
@@ -77,14 +80,14 @@ const rulesOf = ({ listeners }: RoutingTable): ReadonlyMap<string, ProxyRule> =>
       .flatMap(({ rules }) => rules.map((rule) => [rule.id, rule] as const)),
   );
 
-/** With what it says of its pools: a rule with filters has them in its own backend. */
+/** Includes the settings of the rule's pools, because a rule with filters has them in its own backend. */
 function textOf({ pools }: RoutingTable, rule: ProxyRule): string {
   const targets = rule.action.kind === 'forward' ? rule.action.targets : [];
   const own = targets.map((target) => 'pool' in target && { ...pools[target.pool], ends: undefined });
   return JSON.stringify([rule, own]);
 }
 
-/** HAProxy names all that it finds, each in an alert of its own. What users wrote may stand in one, but behind the place. */
+/** HAProxy reports each error in its own alert. User text may appear in an alert, but only after the location. */
 function culpritsIn(message: string, lines: readonly string[]): string[] {
   const alerts = message.split(/^(?=\[)/m).filter((text) => text.startsWith('[ALERT]'));
   return alerts.flatMap((text) => {
@@ -94,7 +97,7 @@ function culpritsIn(message: string, lines: readonly string[]): string[] {
   });
 }
 
-/** The rule that the last line is made of: it is written behind it, or is the name of its section. */
+/** Finds the rule that generated the last line, from its trailing comment or the name of its section. */
 function ruleAt(lines: readonly string[]): string | undefined {
   const section = lines.findLast((line) => /^\w/.test(line)) ?? '';
   return / # (\S+)$/.exec(lines.at(-1) ?? '')?.[1] ?? /^(?:backend|userlist) (\S+)\.\w+$/.exec(section)?.[1];

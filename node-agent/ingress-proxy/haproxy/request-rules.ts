@@ -1,13 +1,18 @@
-/** How a frontend finds the rule that takes a request: one look into maps for hosts whose rules ask for paths alone, else the rules one after another. Pure. */
+/**
+ * Generates a frontend's route lookup: a map lookup for hosts whose rules match only by path, and a sequence of
+ * conditions for the others.
+ */
 import type { VirtualHost, HostPattern, ProxyRule } from '../../../networking/proxy/routing-table.js';
 import { DICE, drawnBy, type Split } from './drawn-backends.js';
 import { ruleConditions } from './rule-conditions.js';
 
-/** What is written behind a rule in a map: its id, its backend, and the status and port of a way to HTTPS that it may demand first. */
+/**
+ * The routing result that a map stores for a rule: its backend, and the status and port of an HTTPS redirect, if any.
+ */
 export interface RuleWay {
   readonly backend: string;
   readonly toHttps?: string | undefined;
-  /** Of several backends one is drawn. */
+  /** Set if one of several backends is picked by weight. */
   readonly split?: Split | undefined;
   readonly flags?: readonly RuleFlag[];
 }
@@ -23,7 +28,10 @@ export interface RequestRules {
   readonly maps: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }
 
-/** Every request pays for every line, so those that only some hosts need stand there only with these. `isHostUsed`: other lines look at `txn.host`. */
+/**
+ * Every line costs time on every request, so optional lines are emitted only if some host needs them. `isHostUsed` is
+ * true if other lines read `txn.host`.
+ */
 export function requestRules(
   listener: string,
   hosts: readonly VirtualHost[],
@@ -76,18 +84,18 @@ export function requestRules(
   };
 }
 
-/** The first that is there stays, as it is with rules that are tried in order. */
+/** The first entry wins, as with rules that are tried in order. */
 function put(map: Map<string, string>, key: string, value: string): void {
   if (!map.has(key)) map.set(key, value);
 }
 
-/** What `txn.host` is for its requests. */
+/** The value of `txn.host` for the host's requests. */
 export const hostKey = ({ name, labels }: HostPattern): string => (labels === 'any' ? `*${name}` : name || '-');
 
-/** Without the port and a trailing dot. */
+/** The requested host, without the port and a trailing dot. */
 export const ASKED_HOST = 'req.fhdr(host),host_only,lower,rtrim(.)';
 
-/** With it, `/foo` can't be the beginning of `/foobar/`. */
+/** The trailing slash keeps `/foo` from matching `/foobar/`. */
 const slashed = (path: string): string => (path.endsWith('/') ? path : `${path}/`);
 
 const hitText = (id: string, { backend, split, toHttps = '-', flags = [] }: RuleWay): string =>
@@ -108,13 +116,16 @@ function hostLines(file: (name: string) => string): string[] {
   ];
 }
 
-/** The longest key counts. An exact path ends as only the whole of a request's can, since no path has a question mark. */
+/**
+ * The longest key wins. An exact path's key ends in `/?`, which matches only the whole path, since no path contains
+ * `?`.
+ */
 const pathLine = (host: string, file: string): string =>
   `http-request set-var(txn.hit) ${host},concat(,txn.path,${END}),map_beg(${file})`;
 
 const END = '/?';
 
-/** In the place of a backend. */
+/** Replaces the backend of a rule with weighted backends. */
 const DRAWN = '*';
 
 const drawLines = (file: string): string[] => [
@@ -122,7 +133,7 @@ const drawLines = (file: string): string[] => [
   `http-request set-var(txn.drawn) var(txn.hit),field(1,|),concat(:,txn.dice),map_beg(${file}) if { var(txn.dice) -m found }`,
 ];
 
-/** The last lines of a frontend. Without a hit they name no backend, and the default one answers. */
+/** The last lines of a frontend. If no rule matched, they select nothing and the default backend responds. */
 export const wayLines = (maps: RequestRules['maps']): string[] => [
   ...([...maps].some(([file, { size }]) => file.endsWith('.drawn.map') && size > 0)
     ? ['use_backend %[var(txn.drawn)] if { var(txn.drawn) -m found }']

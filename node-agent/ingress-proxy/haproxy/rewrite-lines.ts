@@ -1,4 +1,4 @@
-/** Rewrites of the path, and redirects. Pure. */
+/** Generates path rewrites and redirects. */
 import type { PathRewrite } from '../../../networking/proxy/proxy-filters.js';
 import type { PathMatch, RedirectAction } from '../../../networking/proxy/routing-table.js';
 import { isSet, literalFormat, plainFormat, quoted, refusal } from './config-text.js';

@@ -1,11 +1,14 @@
-/** What a rule asks for beyond the host, as HAProxy's conditions. Patterns of users are written as numbers, or as regular expressions between brackets. Pure. */
+/**
+ * Generates the HAProxy conditions for a rule, apart from its host. User patterns are hex-encoded, or enclosed in a
+ * group if they are regular expressions.
+ */
 import type { ProxyValueMatch } from '../../../networking/proxy/proxy-filters.js';
 import type { PathMatch, ProxyRule } from '../../../networking/proxy/routing-table.js';
 import { hexOf, quoted } from './config-text.js';
 
 const NEVER = '{ always_false }';
 
-/** All of them must hold. */
+/** All conditions must hold. */
 export function ruleConditions({ path, method, headers = [], query = [], cookies = [] }: ProxyRule): string {
   return [
     pathCondition(path),

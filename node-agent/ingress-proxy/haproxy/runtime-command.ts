@@ -1,9 +1,9 @@
-/** What HAProxy is told while it runs. */
+/** A command for HAProxy's runtime API. */
 export interface RuntimeCommand {
   readonly text: string;
-  /** Lines; HAProxy takes them as they are, while a `;` in the text would begin another command. */
+  /** Lines that HAProxy takes verbatim, whereas a `;` in `text` would start another command. */
   readonly payload?: string;
 }
 
-/** HAProxy takes a command with all its lines only where they fit into one buffer, which has 16 kB. */
+/** A command with its payload must fit into one 16 kB buffer. */
 export const PAYLOAD_BYTES_MAX = 15_000;

@@ -1,4 +1,7 @@
-/** Leaves out of an edge table what could be read as something else in HAProxy's files. Whoever makes tables checks this, too; here nothing depends on it. Pure. */
+/**
+ * Drops the parts of a routing table that could be misinterpreted in HAProxy's files. The code that builds tables
+ * checks this too, but the driver does not rely on that.
+ */
 import { isIP } from 'node:net';
 import { canonicalPathMatch } from '../../../networking/proxy/canonical-path.js';
 import type {
@@ -15,7 +18,7 @@ import { isName } from './config-text.js';
 
 export interface SoundTable {
   readonly table: RoutingTable;
-  /** What was left out, for people. */
+  /** Descriptions of the dropped parts, for users. */
   readonly refused: readonly string[];
 }
 
@@ -72,7 +75,7 @@ export const isSoundPool = ([id, pool]: [string, BackendPool]): boolean =>
   hasOnlyLines(pool.affinity ?? {}) &&
   (pool.trust === undefined || isHostName(pool.trust.name));
 
-/** Of all texts below. */
+/** Checks all nested strings. */
 function hasOnlyLines(part: unknown): boolean {
   if (typeof part === 'string') return isLine(part);
   return typeof part !== 'object' || part === null || Object.values(part).every(hasOnlyLines);

@@ -1,4 +1,4 @@
-/** Converts templates (template.ts) to HAProxy's log formats. Pure. */
+/** Converts templates (template.ts) to HAProxy's log formats. */
 import type { PathMatch } from '../../../networking/proxy/routing-table.js';
 import {
   headerOfVariable,

@@ -1,7 +1,10 @@
-/** What HAProxy has to read to say whether new files make sense. A certificate takes it a millisecond, so those that it shows already are left out. Pure. */
+/**
+ * Selects the files that HAProxy must read to validate a new configuration. Each certificate takes a millisecond, so
+ * those already in use are left out.
+ */
 import { listLine, linesText, type ProxyFiles } from './proxy-files.js';
 
-/** `texts`: of the new files. `running`: what it serves, where that is known. */
+/** `texts` are the rendered new files. `running` is what HAProxy serves, if known. */
 export function trialTexts(
   texts: ReadonlyMap<string, string>,
   files: ProxyFiles,
@@ -14,7 +17,7 @@ export function trialTexts(
   const needed = new Set(shownToPods(files));
   const spared = new Set<string>();
   const lists = Array.from(files.lists, ([list, lines]) => {
-    // An empty list would be an error of its own.
+    // An empty list would itself be an error.
     const tried = [...lines].filter(([certificate, names], i) => i === 0 || !isKnown(list, certificate, names));
     for (const [certificate] of lines) spared.add(certificate);
     for (const [certificate] of tried) needed.add(certificate);
@@ -24,7 +27,7 @@ export function trialTexts(
   return new Map([...[...texts].filter(isTried), ...lists]);
 }
 
-/** The lines of servers name these files, so HAProxy reads them whatever the lists say. */
+/** The client certificates for backends. Server lines name them, so HAProxy reads them regardless of the lists. */
 function shownToPods({ backends }: ProxyFiles): string[] {
   const options = [...backends.values()].flatMap(({ servers }) => [...servers.values()].map((one) => one.options));
   return options.flatMap((text) => / crt (\S+)/.exec(text)?.[1] ?? []);

@@ -1,14 +1,14 @@
-/** How many requests each rule had, and how long they took, since this agent began. */
+/** Request counts and durations for each rule, since this agent started. */
 import { STATUS_CODES } from 'node:http';
 import { readRequest } from './request-line.js';
 
-/** Upper bounds in seconds, as Prometheus' libraries have them by default. */
+/** The upper bounds of the histogram buckets, in seconds: the defaults of Prometheus' client libraries. */
 export const BOUNDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-/** Prometheus keeps each line that it once saw. */
+/** Bounds cardinality, because Prometheus keeps every series that it has seen. */
 const ANSWERS_MAX = 20_000;
 const METHODS: readonly string[] = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 
-/** A pod may answer any number: what HTTP doesn't know is counted together, `4xx`. */
+/** A pod may return any status. Non-standard ones are counted by class, such as `4xx`. */
 const shownStatus = (status: string): string =>
   Object.hasOwn(STATUS_CODES, status) ? status : `${status.slice(0, 1)}xx`;
 
@@ -16,7 +16,7 @@ export interface RuleTimes {
   count: number;
   seconds: number;
   bytes: number;
-  /** How many took no longer than the bound, but longer than the one before. */
+  /** The non-cumulative count for each bucket. */
   readonly within: number[];
 }
 
@@ -33,7 +33,7 @@ export class RequestCounts {
     }
   }
 
-  /** Rules that are gone are forgotten. */
+  /** Drops the counts of deleted rules. */
   keepOnly(isKnown: (rule: string) => boolean): void {
     for (const rule of this.times.keys()) if (!isKnown(rule)) this.times.delete(rule);
     for (const key of this.answers.keys()) if (!isKnown(key.slice(0, key.indexOf(' ')))) this.answers.delete(key);

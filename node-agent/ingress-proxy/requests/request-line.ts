@@ -1,12 +1,12 @@
-/** A line of the edge's access log: the combined format of web servers, and behind it what only a proxy knows. Pure. */
+/** A line of the access log: the combined log format, followed by proxy-specific fields. */
 
 /** HAProxy's log format after the client's address. It writes control characters and quotes as `#XX`. */
 export const REQUEST_LINE = '- - [%trg] %{+Q}r %ST %B %{+Q}hrl %Ta %[var(txn.hit),field(1,|)] %s %ts';
-/** As `%hrl` has them. */
+/** In the order in which `%hrl` prints them. */
 export const LOGGED_HEADERS = ['Referer', 'User-Agent'];
 
 export interface SeenRequest {
-  /** The id of the rule that took it; `-` where none did. */
+  /** The id of the matching rule, or `-`. */
   readonly rule: string;
   readonly method: string;
   readonly status: string;
@@ -16,7 +16,7 @@ export interface SeenRequest {
 
 const parts = /^\S+ - - \[[^\]]*\] "([A-Z]*)[^"]*" (\d+) (\d+) .* (-?\d+) (\S+) \S+ \S+$/;
 
-/** Undefined for what was no request, such as half a one. */
+/** Returns undefined for a line that is not a complete request. */
 export function readRequest(line: string): SeenRequest | undefined {
   const [, method = '', status = '', bytes, ms, rule = ''] = parts.exec(line) ?? [];
   if (!method) return undefined;

@@ -1,15 +1,15 @@
-/** What becomes of the edge's access log: it is counted, and kept in a file. */
+/** Consumes the ingress proxy's access log: counts its requests and writes it to a file. */
 import { open } from 'node:fs/promises';
 import { RequestPipe } from './request-pipe.js';
 import { RequestCounts } from './request-counts.js';
 
-/** Where the log is kept. It takes whole lines, and no more than a disk can hold. */
+/** The log's destination. It accepts complete lines, and bounds its own size on disk. */
 export interface LogPlace {
   readonly file: string;
   open(): Promise<{ write(lines: string): Promise<void>; close(): Promise<void> }>;
 }
 
-/** What HAProxy says of itself at a reload. */
+/** HAProxy's own messages during a reload. */
 const OWN_LINES = /^Proxy .* stopped .*\n/gm;
 const TAIL_BYTES_MAX = 1_000_000;
 
@@ -18,7 +18,7 @@ export class RequestLog {
   readonly #pipe: RequestPipe;
   #writer: ReturnType<LogPlace['open']> | undefined;
 
-  /** `folder`: of the HAProxy. */
+  /** `folder` is HAProxy's directory. */
   constructor(
     folder: string,
     private readonly place: LogPlace,
@@ -26,7 +26,7 @@ export class RequestLog {
     this.#pipe = new RequestPipe(folder, (lines) => void this.#take(lines));
   }
 
-  /** From now on, as long as HAProxy runs. Repeatable. */
+  /** Reads the log for as long as HAProxy runs. Idempotent. */
   read(): void {
     this.#pipe.read();
   }
@@ -36,7 +36,7 @@ export class RequestLog {
     await (await this.#writer?.catch(() => undefined))?.close();
   }
 
-  /** The last requests, as many as fit into an answer. */
+  /** Returns the last lines, up to the size limit of a response. */
   async tail(lines: number): Promise<string> {
     const file = await open(this.place.file).catch(() => undefined);
     if (!file) return '';

@@ -1,13 +1,16 @@
-/** What Prometheus is told of the edge. The names are those of ingress-nginx, so that its dashboards and alerts go on working. Pure. */
+/**
+ * The ingress proxy's Prometheus metrics. They use ingress-nginx's names, so that its dashboards and alerts keep
+ * working.
+ */
 import type { ProxyAction, VirtualHost, RoutingTable } from '../../../networking/proxy/routing-table.js';
 import { type Labels, labelText, metricsText, type Point } from '../../kubelet-api/prometheus-text.js';
 import { BOUNDS, type RequestCounts, type RuleTimes } from './request-counts.js';
 
 const PREFIX = 'nginx_ingress_controller';
-/** For requests that no rule took. */
+/** For requests that matched no rule. */
 const NONE: Labels = { namespace: '', ingress: '', service: '', host: '_', path: '' };
 
-/** `certificateEnds`: by the names of hosts, in seconds since 1970. */
+/** `certificateEnds` holds the expiry of each host's certificate, in Unix seconds. */
 export function requestMetrics(
   table: RoutingTable,
   counts: RequestCounts,
@@ -37,7 +40,7 @@ export function requestMetrics(
   ].join('');
 }
 
-/** The host is `_` for a rule that several have: it may be that of somebody else. */
+/** The host is `_` for a rule that several hosts share, since a request could belong to any of them. */
 function labelsByRule({ listeners, pools }: RoutingTable): ReadonlyMap<string, Labels> {
   const labels = new Map<string, Labels>([['-', NONE]]);
   const hosts = listeners.flatMap(({ serves }): readonly VirtualHost[] => ('hosts' in serves ? serves.hosts : []));
@@ -58,7 +61,10 @@ function serviceOf(pools: RoutingTable['pools'], action: ProxyAction): string {
   return source?.replace(/^[^/]*\//, '').replace(/:[^:]*$/, '') ?? '';
 }
 
-/** Rules that differ in what has no label, such as a header that they ask for, are one series together: Prometheus takes none twice. */
+/**
+ * Rules with the same labels, such as those that differ only in a header match, are summed: Prometheus rejects
+ * duplicate series.
+ */
 function timesByLabels({ times }: RequestCounts, rules: ReadonlyMap<string, Labels>): ReadonlyMap<string, RuleTimes> {
   const sums = new Map<string, RuleTimes>();
   for (const [rule, one] of times) {

@@ -1,6 +1,6 @@
 /**
- * The way of HAProxy's access log to the agent: a named pipe, which all its workers inherit. What is said while no agent reads is kept until the pipe is full, and dropped then, so
- * nothing grows while Troupe is stopped.
+ * Carries HAProxy's access log to the agent through a named pipe that all workers inherit. While no agent reads, lines
+ * are buffered until the pipe is full and then dropped, so nothing grows while Troupe is stopped.
  */
 import { constants, existsSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -8,12 +8,12 @@ import path from 'node:path';
 import { runProgram } from '../../network/machine-program.js';
 
 export const PIPE_FILE = 'requests.pipe';
-/** The number that HAProxy has it by, after the three that every program has. */
+/** HAProxy's file descriptor for the pipe, the first after the standard streams. */
 export const PIPE_NUMBER = 3;
 
 const LINE_MAX = 8_192;
 
-/** Its writer also counts as a reader: else HAProxy would hear an error while there is no agent. */
+/** Opens the pipe for reading too. Otherwise HAProxy's writes would fail while no agent is running. */
 export async function openForWriter(folder: string): Promise<number> {
   const file = path.join(folder, PIPE_FILE);
   if (!existsSync(file)) await runProgram('mkfifo', ['-m', '600', file]);
@@ -24,13 +24,13 @@ export class RequestPipe {
   #socket: Socket | undefined;
   #rest = '';
 
-  /** `onLines`: whole lines, each with its end. */
+  /** `onLines` receives complete lines, including their line breaks. */
   constructor(
     private readonly folder: string,
     private readonly onLines: (text: string) => void,
   ) {}
 
-  /** Repeatable. Where no HAProxy writes, it ends by itself. */
+  /** Starts reading. Idempotent. Reading stops by itself when no HAProxy has the pipe open. */
   read(): void {
     const file = path.join(this.folder, PIPE_FILE);
     if (this.#socket || !existsSync(file)) return;
