@@ -64,7 +64,9 @@ export class LateEdge {
       if (this.isLeft)
         import('./remove-edge.js')
           .then(({ removeEdge }) => removeEdge(this.parts.folder))
-          .catch((error: Error) => this.parts.logger.warn({ error: error.message }, 'HAProxy may still serve'));
+          .catch((error: Error) =>
+            this.parts.logger.warn({ error: error.message }, 'failed to stop HAProxy; it may still be serving'),
+          );
       return;
     }
     const [ingresses, classes] = [agent.feeds.hear(ingressFeed), agent.feeds.hear(ingressClassFeed)];

@@ -88,7 +88,10 @@ check(
       () => k.ok('get events --field-selector involvedObject.name=e,reason=PortUnavailable -o jsonpath={..message}'),
       (text) => text !== '',
     );
-    t.regex(told, new RegExp(`^node \\S+: ${MACHINE}:${wanted}: .+ \\(process ${process.pid}\\) listens there`));
+    t.regex(
+      told,
+      new RegExp(`^node \\S+: ${MACHINE}:${wanted}: the port is in use by .+ \\(process ${process.pid}\\)`),
+    );
     other.close();
     await answersAs('e', MACHINE, wanted);
     t.notRegex(await k.ok('get events -A'), /no such address|ServiceRefused/);

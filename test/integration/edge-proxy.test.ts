@@ -656,9 +656,9 @@ function run(program: string): void {
   test.serial('a port that somebody has is named with its holder, and a free one is not', async (t) => {
     const [taken, ...rest] = await takenPlaces([`127.0.0.1:${a!.port}`, `127.0.0.1:${await freePort()}`]);
     t.deepEqual([taken?.place, rest.length], [`127.0.0.1:${a!.port}`, 0]);
-    t.true(taken?.why.includes(`(process ${process.pid}) listens there`), taken?.why);
+    t.true(taken?.why.endsWith(`(process ${process.pid})`), taken?.why);
     const [ours] = await takenPlaces([`127.0.0.1:${stand.ports.http}`]);
-    t.regex(ours?.why ?? '', /^another cluster's edge \(process \d+\) listens there/);
+    t.regex(ours?.why ?? '', /^the port is in use by another cluster's ingress proxy \(process \d+\)/);
   });
 
   test.serial('rules that make no sense are left out, and the others serve', async (t) => {

@@ -21,10 +21,12 @@ export class ProxySockets {
     const connection = connect({ path: `/proc/self/fd/${this.#folder}/${socket}` });
     let answer = '';
     connection.setEncoding('utf8');
-    connection.setTimeout(DEADLINE_MS, () => connection.destroy(new Error('HAProxy does not answer')));
+    connection.setTimeout(DEADLINE_MS, () =>
+      connection.destroy(new Error('timed out waiting for a response from HAProxy')),
+    );
     connection.on('data', (part: string) => {
       answer += part;
-      if (answer.length > ANSWER_BYTES_MAX) connection.destroy(new Error('HAProxy answers without end'));
+      if (answer.length > ANSWER_BYTES_MAX) connection.destroy(new Error('the response from HAProxy is too large'));
     });
     connection.on('error', reject);
     connection.on('close', () => resolve(answer.trim()));

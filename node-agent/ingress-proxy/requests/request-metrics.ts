@@ -28,10 +28,15 @@ export function requestMetrics(
   const ends = Array.from(certificateEnds, ([host, value]): Point => ({ labels: labelText({ host }), value }));
   return [
     metricsText([
-      { name: `${PREFIX}_requests`, help: 'Requests by their rule and answer.', type: 'counter', points },
+      {
+        name: `${PREFIX}_requests`,
+        help: 'The number of requests by rule, method and status.',
+        type: 'counter',
+        points,
+      },
       {
         name: `${PREFIX}_ssl_expire_time_seconds`,
-        help: 'When the certificate of a host ends, since 1970.',
+        help: "The expiry time of a host's certificate, in Unix seconds.",
         type: 'gauge',
         points: ends,
       },
@@ -88,9 +93,9 @@ function timesText(times: ReadonlyMap<string, RuleTimes>): string {
   const lines = Array.from(times, ([labels, one]) => ruleText(name, labels, one));
   const sent = Array.from(times, ([labels, { bytes }]) => `${PREFIX}_response_size_sum{${labels}} ${bytes}\n`);
   return [
-    `# HELP ${name} From a whole request to its whole answer.\n# TYPE ${name} histogram\n`,
+    `# HELP ${name} The time from the complete request to the complete response.\n# TYPE ${name} histogram\n`,
     ...lines,
-    `# HELP ${PREFIX}_response_size_sum Bytes of answers.\n# TYPE ${PREFIX}_response_size_sum counter\n`,
+    `# HELP ${PREFIX}_response_size_sum The total size of responses in bytes.\n# TYPE ${PREFIX}_response_size_sum counter\n`,
     ...sent,
   ].join('');
 }
