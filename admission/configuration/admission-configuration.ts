@@ -27,11 +27,11 @@ export function parseAdmissionConfiguration(document: unknown): readonly PluginC
   const all = reader.list(fields['plugins'], 'plugins').map((one, i) => {
     const path = `plugins[${i}]`;
     const { name, path: file, configuration } = reader.fields(one, path, ['name', 'path', 'configuration']);
-    if (!name) reader.refuse(required(`${path}.name`));
+    if (!name) reader.reject(required(`${path}.name`));
     return { name: reader.text(name, `${path}.name`), path: reader.text(file, `${path}.path`), configuration };
   });
   for (const [i, { name }] of all.entries())
-    if (all.findIndex((one) => one.name === name) < i) reader.refuse(duplicate(`plugins[${i}].name`, name));
+    if (all.findIndex((one) => one.name === name) < i) reader.reject(duplicate(`plugins[${i}].name`, name));
   throwIfInvalid(reader);
   return all;
 }

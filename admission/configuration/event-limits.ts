@@ -20,18 +20,18 @@ export interface EventLimit {
 export function parseEventLimits(document: unknown): readonly EventLimit[] {
   const reader = new FieldReader();
   const listed = reader.list(readPluginFields(reader, document, DOCUMENT, ['limits'])['limits'], 'limits');
-  if (listed.length === 0) reader.refuse(invalid('limits', null, 'must not be empty'));
+  if (listed.length === 0) reader.reject(invalid('limits', null, 'must not be empty'));
   const limits = listed.flatMap((one, i) => {
     const path = `limits[${i}]`;
     const fields = reader.fields(one, path, ['type', 'qps', 'burst', 'cacheSize']);
     const number = (name: string) => reader.wholeNumber(fields[name], `${path}.${name}`);
     const type = eventLimitTypes.find((known) => known === fields['type']);
     const [perSecond, burst, keys] = [number('qps'), number('burst'), number('cacheSize')];
-    if (burst <= 0) reader.refuse(invalid(`${path}.burst`, burst, 'must be positive'));
-    if (perSecond <= 0) reader.refuse(invalid(`${path}.qps`, perSecond, 'must be positive'));
-    if (keys < 0 && type !== 'Server') reader.refuse(invalid(`${path}.cacheSize`, keys, 'must not be negative'));
+    if (burst <= 0) reader.reject(invalid(`${path}.burst`, burst, 'must be positive'));
+    if (perSecond <= 0) reader.reject(invalid(`${path}.qps`, perSecond, 'must be positive'));
+    if (keys < 0 && type !== 'Server') reader.reject(invalid(`${path}.cacheSize`, keys, 'must not be negative'));
     if (type) return [{ type, perSecond, burst, keysMax: keys || KEYS_MAX }];
-    reader.refuse(notSupported(`${path}.type`, fields['type'] ?? '', eventLimitTypes));
+    reader.reject(notSupported(`${path}.type`, fields['type'] ?? '', eventLimitTypes));
     return [];
   });
   throwIfInvalid(reader);

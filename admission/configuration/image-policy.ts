@@ -25,11 +25,11 @@ export function parseImagePolicy(document: unknown): ImagePolicy {
   const readTtlMs = (name: string, defaultSeconds: number): number => {
     const seconds = reader.wholeNumber(fields[name], `${FIELD}.${name}`);
     if (seconds < -1 || seconds > SECONDS_MAX)
-      reader.refuse(invalid(`${FIELD}.${name}`, seconds, `must be -1 or between 0 and ${SECONDS_MAX}`));
+      reader.reject(invalid(`${FIELD}.${name}`, seconds, `must be -1 or between 0 and ${SECONDS_MAX}`));
     return seconds === -1 ? 0 : (seconds || defaultSeconds) * 1_000;
   };
   const kubeconfig = reader.text(fields['kubeConfigFile'], `${FIELD}.kubeConfigFile`);
-  if (kubeconfig === '') reader.refuse(required(`${FIELD}.kubeConfigFile`));
+  if (kubeconfig === '') reader.reject(required(`${FIELD}.kubeConfigFile`));
   const policy = {
     kubeconfig,
     allowTtlMs: readTtlMs('allowTTL', 300),

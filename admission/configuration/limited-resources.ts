@@ -29,7 +29,7 @@ export function parseLimitedResources(document: unknown): readonly LimitedResour
       reader.text(fields['apiGroup'], `${path}.apiGroup`),
       reader.text(fields['resource'], `${path}.resource`),
     ];
-    if (resource === '') reader.refuse(required(`${path}.resource`));
+    if (resource === '') reader.reject(required(`${path}.resource`));
     return {
       type: group ? `${resource}.${group}` : resource,
       matchContains: reader.texts(fields['matchContains'], `${path}.matchContains`),

@@ -29,8 +29,8 @@ export function parsePodSecuritySettings(document: unknown): PodSecuritySettings
     const all = reader.texts(exempt[field], path);
     for (const [i, name] of all.entries()) {
       const why = rule(name);
-      if (why.length > 0) reader.refuse(invalid(`${path}[${i}]`, name, why.join(', ')));
-      else if (all.indexOf(name) < i) reader.refuse(duplicate(`${path}[${i}]`, name));
+      if (why.length > 0) reader.reject(invalid(`${path}[${i}]`, name, why.join(', ')));
+      else if (all.indexOf(name) < i) reader.reject(duplicate(`${path}[${i}]`, name));
     }
     return new Set(all);
   };
@@ -58,7 +58,7 @@ function readDefaults(reader: FieldReader, value: unknown): Policy {
     ...Object.fromEntries(labels),
   });
   for (const { field, message } of errors)
-    reader.say(
+    reader.report(
       `${field.replace(/^metadata\.labels\[pod-security\.kubernetes\.io\/(.*)\]$/, 'defaults.$1')}: ${message}`,
     );
   return policy;

@@ -57,20 +57,20 @@ export function policyOf(
 ): { readonly policy: Policy; readonly errors: readonly FieldError[] } {
   const errors: FieldError[] = [];
   if (!labels) return { policy: defaults, errors };
-  const refuse = (mode: string, why: string) =>
+  const reject = (mode: string, why: string) =>
     void errors.push(invalid(`metadata.labels[${PREFIX}${mode}]`, labels[PREFIX + mode], why));
-  const said = (mode: Mode): LevelVersion => {
+  const readMode = (mode: Mode): LevelVersion => {
     const [level, version] = [labels[PREFIX + mode], labels[`${PREFIX}${mode}-version`]];
-    if (level !== undefined && !levelOf(level)) refuse(mode, `must be one of ${LEVELS.join(', ')}`);
+    if (level !== undefined && !levelOf(level)) reject(mode, `must be one of ${LEVELS.join(', ')}`);
     const isKnown = version === undefined || isVersion(version);
-    if (!isKnown) refuse(`${mode}-version`, 'must be "latest" or "v1.x"');
+    if (!isKnown) reject(`${mode}-version`, 'must be "latest" or "v1.x"');
     const misread = mode === 'enforce' ? 'restricted' : 'privileged';
     return {
       level: level === undefined ? defaults[mode].level : (levelOf(level) ?? misread),
       version: version === undefined ? defaults[mode].version : isKnown ? version : 'latest',
     };
   };
-  const [enforce, audit, warn] = [said('enforce'), said('audit'), said('warn')];
+  const [enforce, audit, warn] = [readMode('enforce'), readMode('audit'), readMode('warn')];
   return { policy: { enforce, audit, warn: warningsOf(labels, enforce, warn) }, errors };
 }
 

@@ -53,7 +53,7 @@ const seLinux =
     );
     if (!setters) return undefined;
     const types = valuesIn(pod, typeOf);
-    const faults = [
+    const problems = [
       ...(types.length > 0 ? [`${pluralize('type', types.length)} ${listed(types)}`] : []),
       ...(['user', 'role'] as const)
         .filter((field) => settersOf(pod, has(field)))
@@ -61,7 +61,7 @@ const seLinux =
     ];
     return {
       reason: 'seLinuxOptions',
-      detail: `${setters} set forbidden securityContext.seLinuxOptions: ${faults.join('; ')}`,
+      detail: `${setters} set forbidden securityContext.seLinuxOptions: ${problems.join('; ')}`,
     };
   };
 

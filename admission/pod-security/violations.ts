@@ -26,32 +26,32 @@ const CHECKS: readonly Check[] = [
   sysctlChecks,
 ]
   .flat()
-  .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));
+  .sort((a, b) => (sortKeyOf(a) < sortKeyOf(b) ? -1 : 1));
 
-function placeOf({ level, id }: Check): string {
+function sortKeyOf({ level, id }: Check): string {
   return `${level} ${id}`;
 }
 
 /** The last minor version that changed a check. Later versions behave the same. */
 const NEWEST = Math.max(...CHECKS.flatMap(({ since }) => since.map(([minor]) => minor)));
 
-const judges = new Map<string, readonly PodCheckFunction[]>();
+const checksByVersion = new Map<string, readonly PodCheckFunction[]>();
 
-function judgesOf({ level, version }: LevelVersion): readonly PodCheckFunction[] {
+function checksFor({ level, version }: LevelVersion): readonly PodCheckFunction[] {
   const minor = version === 'latest' ? NEWEST : Math.min(NEWEST, Number(version.slice('v1.'.length)));
   const key = `${level} ${minor}`;
-  let found = judges.get(key);
-  if (!found) judges.set(key, (found = judgesAt(level, minor)));
+  let found = checksByVersion.get(key);
+  if (!found) checksByVersion.set(key, (found = selectChecks(level, minor)));
   return found;
 }
 
-function judgesAt(level: LevelVersion['level'], minor: number): readonly PodCheckFunction[] {
-  const judging = CHECKS.flatMap((check) => {
+function selectChecks(level: LevelVersion['level'], minor: number): readonly PodCheckFunction[] {
+  const applicable = CHECKS.flatMap((check) => {
     const [, judge] = check.since.findLast(([from]) => from <= minor) ?? [];
-    const isMeant = level === 'restricted' || level === check.level;
-    return judge && isMeant ? [{ id: check.id, judge, replaces: check.replaces }] : [];
+    const isInLevel = level === 'restricted' || level === check.level;
+    return judge && isInLevel ? [{ id: check.id, judge, replaces: check.replaces }] : [];
   });
-  return judging.filter(({ id }) => !judging.some(({ replaces }) => replaces === id)).map(({ judge }) => judge);
+  return applicable.filter(({ id }) => !applicable.some(({ replaces }) => replaces === id)).map(({ judge }) => judge);
 }
 
 /** `pod` is a pod or a pod template. */
@@ -60,8 +60,8 @@ export function violationsOf(pod: Pick<KubeObject, 'spec'> | PodTemplateSpec, ag
   const { spec = { containers: [] }, metadata } = pod as PodTemplateSpec;
   const { initContainers = [], containers, ephemeralContainers = [] } = spec;
   const all = [...initContainers, ...containers, ...ephemeralContainers] as CheckedPod['containers'];
-  const judged = { annotations: metadata?.annotations ?? {}, spec, containers: all };
-  return judgesOf(against).flatMap((judge) => judge(judged) ?? []);
+  const checked = { annotations: metadata?.annotations ?? {}, spec, containers: all };
+  return checksFor(against).flatMap((judge) => judge(checked) ?? []);
 }
 
 export const reasonsOf = (violations: readonly Violation[]): string =>

@@ -30,17 +30,17 @@ export function readExpression(
   variables: ReadonlyMap<string, Declared>,
   results: readonly CelType[] = [],
 ): AccessExpression | undefined {
-  if (text.trim() === '') return reader.refuse(required(path));
+  if (text.trim() === '') return reader.reject(required(path));
   const compiled = compileTyped(text, variables, results);
   if ('expression' in compiled) return { text, compiled: compiled.expression };
-  reader.refuse(invalid(path, text, compiled.error));
+  reader.reject(invalid(path, text, compiled.error));
   return undefined;
 }
 
 /** Reports each non-empty text that repeats an earlier one. */
 export function rejectDuplicates(reader: FieldReader, texts: readonly string[], path: (index: number) => string): void {
   for (const [i, text] of texts.entries())
-    if (text !== '' && texts.indexOf(text) < i) reader.refuse(duplicate(path(i), text));
+    if (text !== '' && texts.indexOf(text) < i) reader.reject(duplicate(path(i), text));
 }
 
 /** Evaluates the expression and returns the result as JSON. Throws an Error if evaluation fails. */

@@ -40,12 +40,12 @@ export function parseAuthenticationConfiguration(document: unknown, own: readonl
     );
   const anonymous = readAnonymous(reader, fields['anonymous']);
   const listed = reader.list(fields['jwt'], 'jwt');
-  if (listed.length > ISSUERS_MAX) reader.refuse(tooMany('jwt', listed.length, ISSUERS_MAX));
+  if (listed.length > ISSUERS_MAX) reader.reject(tooMany('jwt', listed.length, ISSUERS_MAX));
   const issuers = listed.slice(0, ISSUERS_MAX).flatMap((one, i) => readIssuer(reader, one, `jwt[${i}]`, own) ?? []);
   for (const name of ['url', 'discoveryUrl'] as const) {
     const urls = issuers.map((issuer) => issuer[name]);
     for (const [i, url] of urls.entries())
-      if (urls.indexOf(url) < i) reader.refuse(duplicate(`jwt[${i}].issuer.${name.replace('Url', 'URL')}`, url));
+      if (urls.indexOf(url) < i) reader.reject(duplicate(`jwt[${i}].issuer.${name.replace('Url', 'URL')}`, url));
   }
   if (reader.problems.length > 0) throw new AuthenticationError(reader.problems.join('\n'));
   return { issuers, anonymous };
@@ -60,7 +60,7 @@ function readAnonymous(reader: FieldReader, value: unknown): AnonymousRules | un
     return reader.text(reader.fields(one, at, ['path'])['path'], `${at}.path`);
   });
   if (!isEnabled && paths.length > 0)
-    reader.refuse(invalid('anonymous.conditions', paths, 'enabled should be set to true when conditions are defined'));
+    reader.reject(invalid('anonymous.conditions', paths, 'enabled should be set to true when conditions are defined'));
   return { isEnabled, ...(paths.length > 0 && { paths }) };
 }
 
@@ -84,7 +84,7 @@ function readIssuer(
   const issuer = reader.fields(fields['issuer'], at, names);
   const url = readUrl(reader, issuer['url'], child(at, 'url'));
   if (own.includes(url))
-    reader.refuse(invalid(child(at, 'url'), url, `URL must not overlap with disallowed issuers: [${own.join(' ')}]`));
+    reader.reject(invalid(child(at, 'url'), url, `URL must not overlap with disallowed issuers: [${own.join(' ')}]`));
   const rules = readClaimRules(reader, fields['claimValidationRules'], child(path, 'claimValidationRules'));
   const mappings = readClaimMappings(reader, fields['claimMappings'], child(path, 'claimMappings'), rules.claimRules);
   const identity = {
@@ -99,9 +99,9 @@ function readIssuer(
 
 function readUrl(reader: FieldReader, value: unknown, path: string): string {
   const text = reader.text(value, path);
-  const refuse = (why: string) => reader.refuse(invalid(path, text, why));
+  const refuse = (why: string) => reader.reject(invalid(path, text, why));
   const url = parseUrl(text);
-  if (text === '') reader.refuse(required(path));
+  if (text === '') reader.reject(required(path));
   else if (typeof url === 'string') refuse(url);
   else {
     if (url.scheme !== 'https') refuse('URL scheme must be https');
@@ -118,7 +118,7 @@ function readDiscoveryUrl(reader: FieldReader, issuer: Fields, path: string, url
   if (!reader.text(issuer['discoveryURL'], at)) return usual;
   const discovery = readUrl(reader, issuer['discoveryURL'], at);
   if (discovery.replace(/\/+$/, '') === url.replace(/\/+$/, ''))
-    reader.refuse(invalid(at, discovery, 'discoveryURL must be different from URL'));
+    reader.reject(invalid(at, discovery, 'discoveryURL must be different from URL'));
   return discovery;
 }
 
@@ -129,7 +129,7 @@ function readCaPem(reader: FieldReader, value: unknown, path: string): string | 
     new X509Certificate(pem);
     return pem;
   } catch {
-    reader.refuse(invalid(path, '<omitted>', 'data does not contain any valid RSA or ECDSA certificates'));
+    reader.reject(invalid(path, '<omitted>', 'data does not contain any valid RSA or ECDSA certificates'));
     return undefined;
   }
 }
@@ -138,12 +138,12 @@ function readAudiences(reader: FieldReader, issuer: Fields, path: string): reado
   const at = child(path, 'audiences');
   const audiences = reader.texts(issuer['audiences'], at);
   const policy = reader.text(issuer['audienceMatchPolicy'], child(path, 'audienceMatchPolicy'));
-  if (audiences.length === 0) reader.refuse(required(at, `at least one ${at} is required`));
+  if (audiences.length === 0) reader.reject(required(at, `at least one ${at} is required`));
   for (const [i, audience] of audiences.entries()) {
-    if (audience === '') reader.refuse(required(`${at}[${i}]`));
-    else if (audiences.indexOf(audience) < i) reader.refuse(duplicate(`${at}[${i}]`, audience));
+    if (audience === '') reader.reject(required(`${at}[${i}]`));
+    else if (audiences.indexOf(audience) < i) reader.reject(duplicate(`${at}[${i}]`, audience));
   }
-  const refuse = (why: string) => reader.refuse(invalid(child(path, 'audienceMatchPolicy'), policy, why));
+  const refuse = (why: string) => reader.reject(invalid(child(path, 'audienceMatchPolicy'), policy, why));
   if (audiences.length > 1 && policy !== 'MatchAny')
     refuse('audienceMatchPolicy must be MatchAny for multiple audiences');
   else if (policy !== '' && policy !== 'MatchAny')

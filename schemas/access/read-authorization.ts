@@ -51,7 +51,7 @@ export function parseAuthorizationConfiguration(document: unknown): readonly Aut
       'the file must have "apiVersion: apiserver.config.k8s.io/v1" and "kind: AuthorizationConfiguration"',
     );
   const listed = reader.list(fields['authorizers'], 'authorizers');
-  if (listed.length === 0) reader.refuse(required('authorizers', 'at least one authorization mode must be defined'));
+  if (listed.length === 0) reader.reject(required('authorizers', 'at least one authorization mode must be defined'));
   const rules = listed.flatMap((one, i) => readAuthorizer(reader, one, `authorizers[${i}]`) ?? []);
   rejectDuplicates(
     reader,
@@ -60,7 +60,7 @@ export function parseAuthorizationConfiguration(document: unknown): readonly Aut
   );
   const types = rules.map(({ type }) => type);
   for (const [i, type] of types.entries())
-    if (type !== 'Webhook' && types.indexOf(type) < i) reader.refuse(duplicate(`authorizers[${i}].type`, type));
+    if (type !== 'Webhook' && types.indexOf(type) < i) reader.reject(duplicate(`authorizers[${i}].type`, type));
   if (reader.problems.length > 0) throw new AuthorizationError(reader.problems.join('\n'));
   return rules;
 }
@@ -69,30 +69,30 @@ function readAuthorizer(reader: FieldReader, value: unknown, path: string): Auth
   const fields = reader.fields(value, path, ['type', 'name', 'webhook']);
   const text = reader.text(fields['type'], child(path, 'type'));
   const name = reader.text(fields['name'], child(path, 'name'));
-  if (name === '') reader.refuse(required(child(path, 'name')));
+  if (name === '') reader.reject(required(child(path, 'name')));
   else
     for (const why of dns1123Subdomain(name))
-      reader.refuse(invalid(child(path, 'name'), name, `authorizer name is invalid: ${why}`));
+      reader.reject(invalid(child(path, 'name'), name, `authorizer name is invalid: ${why}`));
   const at = child(path, 'webhook');
   if (text === 'Webhook') {
     if (fields['webhook']) return readWebhook(reader, reader.fields(fields['webhook'], at, WEBHOOK_FIELDS), at, name);
-    return reader.refuse(required(at, 'required when type=Webhook'));
+    return reader.reject(required(at, 'required when type=Webhook'));
   }
   const type = builtInAuthorizers.find((one) => one === text);
-  if (fields['webhook']) reader.refuse(invalid(at, 'non-null', 'may only be specified when type=Webhook'));
+  if (fields['webhook']) reader.reject(invalid(at, 'non-null', 'may only be specified when type=Webhook'));
   if (type) return { type, name };
   const types = [...builtInAuthorizers, 'Webhook'].toSorted();
-  return reader.refuse(text ? notSupported(child(path, 'type'), text, types) : required(child(path, 'type')));
+  return reader.reject(text ? notSupported(child(path, 'type'), text, types) : required(child(path, 'type')));
 }
 
 function readWebhook(reader: FieldReader, fields: Fields, path: string, name: string): WebhookAuthorizerRules {
   const timeoutMs = readDuration(reader, fields, path, 'timeout');
-  if (timeoutMs === undefined) reader.refuse(required(child(path, 'timeout')));
+  if (timeoutMs === undefined) reader.reject(required(child(path, 'timeout')));
   else if (timeoutMs <= 0 || timeoutMs > TIMEOUT_MS_MAX)
-    reader.refuse(invalid(child(path, 'timeout'), fields['timeout'], 'must be > 0s and <= 30s'));
+    reader.reject(invalid(child(path, 'timeout'), fields['timeout'], 'must be > 0s and <= 30s'));
   const readTtl = (cache: string, ttl: string, otherwiseMs: number) => {
     const ms = readDuration(reader, fields, path, ttl) || otherwiseMs;
-    if (ms < 0) reader.refuse(invalid(child(path, ttl), fields[ttl], 'must be > 0s'));
+    if (ms < 0) reader.reject(invalid(child(path, ttl), fields[ttl], 'must be > 0s'));
     return reader.flag(fields[cache], child(path, cache), true) ? ms : 0;
   };
   const conditions = readConditions(reader, fields, path);
@@ -113,7 +113,7 @@ function readDuration(reader: FieldReader, fields: Fields, path: string, name: s
   const text = reader.text(fields[name], child(path, name));
   if (text === '') return undefined;
   const duration = parseDuration(text);
-  if (!duration) reader.refuse(invalid(child(path, name), text, 'must be a duration, such as 30s or 5m'));
+  if (!duration) reader.reject(invalid(child(path, name), text, 'must be a duration, such as 30s or 5m'));
   return duration && Number(duration.nanos) / 1_000_000;
 }
 
@@ -126,7 +126,7 @@ function readChoice<T extends string>(
 ): T | undefined {
   const text = reader.text(fields[name], child(path, name));
   const choice = choices.find((one) => one === text);
-  if (!choice) reader.refuse(text ? notSupported(child(path, name), text, choices) : required(child(path, name)));
+  if (!choice) reader.reject(text ? notSupported(child(path, name), text, choices) : required(child(path, name)));
   return choice;
 }
 
@@ -135,15 +135,15 @@ function readConnection(reader: FieldReader, value: unknown, path: string): stri
   readChoice(reader, fields, path, 'type', ['KubeConfigFile']);
   const at = child(path, 'kubeConfigFile');
   const file = reader.text(fields['kubeConfigFile'], at);
-  if (file === '') reader.refuse(required(at));
-  else if (!file.startsWith('/')) reader.refuse(invalid(at, file, 'must be an absolute path'));
+  if (file === '') reader.reject(required(at));
+  else if (!file.startsWith('/')) reader.reject(invalid(at, file, 'must be an absolute path'));
   return file;
 }
 
 function readConditions(reader: FieldReader, fields: Fields, path: string): readonly AccessExpression[] {
   const at = child(path, 'matchConditions');
   const listed = reader.list(fields['matchConditions'], at);
-  if (listed.length > CONDITIONS_MAX) reader.refuse(tooMany(at, listed.length, CONDITIONS_MAX));
+  if (listed.length > CONDITIONS_MAX) reader.reject(tooMany(at, listed.length, CONDITIONS_MAX));
   if (listed.length === 0) return [];
   readChoice(reader, fields, path, 'matchConditionSubjectAccessReviewVersion', ['v1']);
   const conditions = listed.slice(0, CONDITIONS_MAX).flatMap((one, i) => {

@@ -30,9 +30,9 @@ export function readClaimRules(reader: FieldReader, value: unknown, path: string
     const fields = reader.fields(one, at, ['claim', 'requiredValue', 'expression', 'message']);
     const text = (name: string) => reader.text(fields[name], child(at, name));
     const rule = { claim: text('claim'), expression: text('expression') };
-    if (rule.claim && rule.expression) reader.refuse(invalid(at, rule.claim, NOT_BOTH));
+    if (rule.claim && rule.expression) reader.reject(invalid(at, rule.claim, NOT_BOTH));
     else if (rule.claim) requiredClaims.push({ claim: rule.claim, value: text('requiredValue') });
-    else if (!rule.expression) reader.refuse(required(at, 'claim or expression is required'));
+    else if (!rule.expression) reader.reject(required(at, 'claim or expression is required'));
     else {
       const expression = readExpression(reader, rule.expression, child(at, 'expression'), CLAIMS, [BOOL]);
       if (expression) claimRules.push({ expression, message: text('message') });
@@ -77,7 +77,7 @@ export function readClaimMappings(
   const uid = readMapping(reader, fields['uid'], child(path, 'uid'), false);
   const extra = readExtra(reader, fields['extra'], child(path, 'extra'));
   if (!username) {
-    if (!fields['username']) reader.refuse(required(child(path, 'username'), 'claim or expression is required'));
+    if (!fields['username']) reader.reject(required(child(path, 'username'), 'claim or expression is required'));
     return undefined;
   }
   const others = [...rules.map(({ expression }) => expression), ...extra.map((one) => one.value)];
@@ -91,15 +91,15 @@ function readMapping(reader: FieldReader, value: unknown, path: string, hasPrefi
   const claim = reader.text(fields['claim'], child(path, 'claim'));
   const text = reader.text(fields['expression'], child(path, 'expression'));
   const prefix = reader.text(fields['prefix'], child(path, 'prefix'));
-  if (claim && text) return reader.refuse(invalid(path, '', NOT_BOTH));
-  if (!claim && !text) return reader.refuse(required(path, 'claim or expression is required'));
+  if (claim && text) return reader.reject(invalid(path, '', NOT_BOTH));
+  if (!claim && !text) return reader.reject(required(path, 'claim or expression is required'));
   if (claim) {
     const why = 'prefix is required when claim is set. It can be set to an empty string to disable prefixing';
-    if (hasPrefix && typeof fields['prefix'] !== 'string') reader.refuse(required(child(path, 'prefix'), why));
+    if (hasPrefix && typeof fields['prefix'] !== 'string') reader.reject(required(child(path, 'prefix'), why));
     return { claim, prefix };
   }
   if (fields['prefix'] !== undefined)
-    reader.refuse(invalid(child(path, 'prefix'), prefix, 'may not be specified when expression is set'));
+    reader.reject(invalid(child(path, 'prefix'), prefix, 'may not be specified when expression is set'));
   const expression = readExpression(reader, text, child(path, 'expression'), CLAIMS);
   return expression && { expression };
 }
@@ -109,7 +109,7 @@ function readExtra(reader: FieldReader, value: unknown, path: string): Mappings[
     const at = `${path}[${i}]`;
     const fields = reader.fields(one, at, ['key', 'valueExpression']);
     const key = reader.text(fields['key'], child(at, 'key'));
-    for (const why of keyProblems(key)) reader.refuse(invalid(child(at, 'key'), key, why));
+    for (const why of keyProblems(key)) reader.reject(invalid(child(at, 'key'), key, why));
     const text = reader.text(fields['valueExpression'], child(at, 'valueExpression'));
     const expression = readExpression(reader, text, child(at, 'valueExpression'), CLAIMS);
     return expression ? { key, value: expression } : [];
@@ -145,7 +145,7 @@ function checkEmail(
   if ([username.expression, ...others].some((one) => readsClaim(one, 'email_verified'))) return;
   const why =
     'claims.email_verified must be used in claimMappings.username.expression or claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when claims.email is used in claimMappings.username.expression';
-  reader.refuse(invalid(path, username.expression.text, why));
+  reader.reject(invalid(path, username.expression.text, why));
 }
 
 function readsClaim({ text }: AccessExpression, claim: string): boolean {

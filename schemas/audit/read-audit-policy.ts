@@ -49,7 +49,7 @@ export function parseAuditPolicy(document: unknown): AuditPolicy {
   };
   const listed = reader.list(fields['rules'], 'rules');
   const rules = listed.map((rule, i) => readRule(reader, rule, `rules[${i}]`, policyDefaults));
-  if (listed.length === 0) reader.say('rules: Required value: a policy without rules would log nothing');
+  if (listed.length === 0) reader.report('rules: Required value: a policy without rules would log nothing');
   if (reader.problems.length > 0) throw new AuditPolicyError(reader.problems.join('\n'));
   return rules;
 }
@@ -86,14 +86,14 @@ function readRule(
 function readLevel(reader: FieldReader, value: unknown, path: string): AuditLevel {
   const text = reader.text(value, path);
   const level = auditLevels.find((one) => one === text);
-  if (!level) reader.refuse(text === '' ? required(path) : notSupported(path, text, auditLevels));
+  if (!level) reader.reject(text === '' ? required(path) : notSupported(path, text, auditLevels));
   return level ?? 'None';
 }
 
 function readStages(reader: FieldReader, value: unknown, path: string): readonly AuditStage[] {
   return reader.texts(value, path).flatMap((text, i) => {
     const stage = auditStages.find((one) => one === text);
-    if (!stage) reader.refuse(invalid(`${path}[${i}]`, text, `allowed stages are ${auditStages.join(',')}`));
+    if (!stage) reader.reject(invalid(`${path}[${i}]`, text, `allowed stages are ${auditStages.join(',')}`));
     return stage ?? [];
   });
 }
@@ -105,10 +105,10 @@ function readResources(reader: FieldReader, value: unknown, path: string): Audit
   const resourceNames = reader.texts(fields['resourceNames'], child(path, 'resourceNames'));
   // A common mistake is to include the version, as in `apps/v1`.
   if (group !== '' && group !== '*')
-    for (const why of dns1123Subdomain(group)) reader.refuse(invalid(child(path, 'group'), group, why));
+    for (const why of dns1123Subdomain(group)) reader.reject(invalid(child(path, 'group'), group, why));
   if (resourceNames.length > 0 && resources.length === 0) {
     const why = 'using resourceNames requires at least one resource';
-    reader.refuse(invalid(child(path, 'resourceNames'), resourceNames, why));
+    reader.reject(invalid(child(path, 'resourceNames'), resourceNames, why));
   }
   return { group, resources, resourceNames };
 }
@@ -118,12 +118,12 @@ function checkPaths(reader: FieldReader, rule: AuditRule, path: string): void {
   for (const [i, url] of urls.entries()) {
     if (url === '*') continue;
     if (!url.startsWith('/'))
-      reader.refuse(invalid(`${path}[${i}]`, url, "non-resource URL rules must begin with a '/' character"));
+      reader.reject(invalid(`${path}[${i}]`, url, "non-resource URL rules must begin with a '/' character"));
     if (url.slice(0, -1).includes('*')) {
       const why = "non-resource URL wildcards '*' must be the final character of the rule";
-      reader.refuse(invalid(`${path}[${i}]`, url, why));
+      reader.reject(invalid(`${path}[${i}]`, url, why));
     }
   }
   if (urls.length > 0 && resources.length + namespaces.length > 0)
-    reader.refuse(invalid(path, urls, 'rules cannot apply to both regular resources and non-resource URLs'));
+    reader.reject(invalid(path, urls, 'rules cannot apply to both regular resources and non-resource URLs'));
 }

@@ -18,9 +18,9 @@ export function readCredentialProviders(file?: string, folder?: string): readonl
   const reader = new FieldReader();
   const fields = reader.fields(documentIn(file), '', ['apiVersion', 'kind', 'providers']);
   if (fields['kind'] !== 'CredentialProviderConfig')
-    reader.say('the file must have "apiVersion: kubelet.config.k8s.io/v1" and "kind: CredentialProviderConfig"');
+    reader.report('the file must have "apiVersion: kubelet.config.k8s.io/v1" and "kind: CredentialProviderConfig"');
   const listed = reader.list(fields['providers'], 'providers');
-  if (listed.length === 0) reader.refuse(required('providers', 'at least 1 item in plugins is required'));
+  if (listed.length === 0) reader.reject(required('providers', 'at least 1 item in plugins is required'));
   const providers = listed.map((one, i) => readProvider(reader, one, `providers[${i}]`, folder));
   if (reader.problems.length > 0) throw new Error(`${FLAG} ${file}: ${reader.problems.join('\n  ')}`);
   return providers;
@@ -40,15 +40,15 @@ function readProvider(reader: FieldReader, value: unknown, at: string, folder: s
   const [name, apiVersion, duration] = [text('name'), text('apiVersion'), text('defaultCacheDuration')];
   const program = path.resolve(folder, name);
   if (/^\.*$|\//.test(name) || !existsSync(program))
-    reader.refuse(invalid(`${at}.name`, name, `must be the name of an executable in ${folder}`));
-  if (!PROTOCOLS.includes(apiVersion)) reader.refuse(notSupported(`${at}.apiVersion`, apiVersion, PROTOCOLS));
+    reader.reject(invalid(`${at}.name`, name, `must be the name of an executable in ${folder}`));
+  if (!PROTOCOLS.includes(apiVersion)) reader.reject(notSupported(`${at}.apiVersion`, apiVersion, PROTOCOLS));
   const cacheMs = Number(parseDuration(duration)?.nanos ?? -1) / 1e6;
-  if (cacheMs < 0) reader.refuse(invalid(`${at}.defaultCacheDuration`, duration, 'must be a duration, such as 12h'));
+  if (cacheMs < 0) reader.reject(invalid(`${at}.defaultCacheDuration`, duration, 'must be a duration, such as 12h'));
   const matchImages = reader.texts(fields['matchImages'], `${at}.matchImages`);
   if (matchImages.length === 0)
-    reader.refuse(required(`${at}.matchImages`, 'at least 1 item in matchImages is required'));
+    reader.reject(required(`${at}.matchImages`, 'at least 1 item in matchImages is required'));
   if (fields['tokenAttributes'])
-    reader.say(`${at}.tokenAttributes: passing service account tokens to credential providers is not supported`);
+    reader.report(`${at}.tokenAttributes: passing service account tokens to credential providers is not supported`);
   const variables = reader.list(fields['env'], `${at}.env`).map((one, i) => {
     const variable = reader.fields(one, `${at}.env[${i}]`, ['name', 'value']);
     return ['name', 'value'].map((field) => reader.text(variable[field], `${at}.env[${i}].${field}`));

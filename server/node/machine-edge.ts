@@ -5,8 +5,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
-import { LateEdge } from '../../node-agent/ingress-proxy/late-edge.js';
-import type { LogPlace } from '../../node-agent/ingress-proxy/requests/request-log.js';
+import { LazyIngressProxy } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
+import type { LogDestination } from '../../node-agent/ingress-proxy/requests/request-log.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
@@ -35,7 +35,7 @@ export function openEdge(
   node: string,
   { yes = false, ...options }: EdgeFlags & { readonly yes?: boolean },
   parts: MachineParts,
-): LateEdge {
+): LazyIngressProxy {
   const { dataFolder, clusterId, clock, logger, edge: { host } = {} } = parts;
   const kept = keptEdge(dataFolder);
   const { edgePorts, ...given } = edgeFlagsIn(options);
@@ -46,7 +46,7 @@ export function openEdge(
   const [http, https] = ports?.split(',').map(Number) ?? [];
   const own = machineAddress() ?? LOOPBACK;
   const address = host === undefined ? own : isIP(host) ? host : LOOPBACK;
-  return new LateEdge(
+  return new LazyIngressProxy(
     {
       node,
       clock,
@@ -65,7 +65,7 @@ export function openEdge(
 }
 
 /** Lines are dropped if the disk is full. */
-function requestLogIn(dataFolder: string, clock: Clock): LogPlace {
+function requestLogIn(dataFolder: string, clock: Clock): LogDestination {
   const file = path.join(dataFolder, 'edge-access.log');
   return {
     file,
@@ -88,8 +88,8 @@ const folderOf = (dataFolder: string, clusterId: string): string =>
 export async function removeEdgeOf(dataFolder: string): Promise<void> {
   const folder = keptEdge(dataFolder)?.folder;
   if (folder === undefined || !existsSync(folder)) return;
-  const { removeEdge } = await import('../../node-agent/ingress-proxy/remove-edge.js');
-  await removeEdge(folder);
+  const { removeIngressProxy } = await import('../../node-agent/ingress-proxy/remove-ingress-proxy.js');
+  await removeIngressProxy(folder);
 }
 
 function keptEdge(dataFolder: string): KeptEdge | undefined {

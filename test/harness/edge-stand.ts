@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { makeCertificate } from '../../gateway/access/certificate.js';
-import type { EdgePlace } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
-import { EdgeDriver, type Served } from '../../node-agent/ingress-proxy/haproxy/edge-driver.js';
+import type { ProxyNodeContext } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
+import { HaproxyDriver, type Served } from '../../node-agent/ingress-proxy/haproxy/haproxy-driver.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { ProxyCertificate, RoutingTable } from '../../networking/proxy/routing-table.js';
@@ -107,7 +107,7 @@ export class EdgeStand {
 
   private constructor(
     readonly folder: string,
-    readonly driver: EdgeDriver,
+    readonly driver: HaproxyDriver,
     readonly ports: { readonly http: number; readonly https: number },
   ) {
     process.once('exit', this.#endAtExit); // An aborted test must leave no process behind.
@@ -120,8 +120,8 @@ export class EdgeStand {
     return new EdgeStand(folder, EdgeStand.driverIn(folder, program), ports);
   }
 
-  static driverIn(folder: string, program: string): EdgeDriver {
-    return new EdgeDriver({ program, folder, clock: new SystemClock(), logger: silentLogger });
+  static driverIn(folder: string, program: string): HaproxyDriver {
+    return new HaproxyDriver({ program, folder, clock: new SystemClock(), logger: silentLogger });
   }
 
   async end(name: string, isTls = false): Promise<End> {
@@ -148,7 +148,7 @@ export class EdgeStand {
     return { address: '127.0.0.1', port: (server.address() as AddressInfo).port, server };
   }
 
-  serve(table: RoutingTable, driver = this.driver, more: Partial<EdgePlace> = {}): Promise<Served> {
+  serve(table: RoutingTable, driver = this.driver, more: Partial<ProxyNodeContext> = {}): Promise<Served> {
     const place = {
       ...more,
       addresses: ['127.0.0.1'],

@@ -1,7 +1,7 @@
 /** Ingresses served by the real compiler and a real HAProxy, in front of servers that echo what they receive. */
 import { connect } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
-import type { EdgePlace } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
+import type { ProxyNodeContext } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from './debian-binary.js';
 import { anIngress, aService, edgeTable, planOf } from './edge-parts.js';
@@ -26,7 +26,7 @@ export interface SiteOptions {
   readonly secrets?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The loopback ports of more Services than `shop/web` and `shop/other`, by `namespace/name`. */
   readonly services?: Readonly<Record<string, number>>;
-  readonly place?: Partial<EdgePlace>;
+  readonly place?: Partial<ProxyNodeContext>;
 }
 
 export interface Echo {

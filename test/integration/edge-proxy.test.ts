@@ -4,7 +4,7 @@ import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
-import { takenPlaces } from '../../node-agent/ingress-proxy/free-places.js';
+import { findUnavailableAddresses } from '../../node-agent/ingress-proxy/unavailable-addresses.js';
 import type {
   ProxyCertificate,
   VirtualHost,
@@ -654,10 +654,10 @@ function run(program: string): void {
   });
 
   test.serial('a port that somebody has is named with its holder, and a free one is not', async (t) => {
-    const [taken, ...rest] = await takenPlaces([`127.0.0.1:${a!.port}`, `127.0.0.1:${await freePort()}`]);
+    const [taken, ...rest] = await findUnavailableAddresses([`127.0.0.1:${a!.port}`, `127.0.0.1:${await freePort()}`]);
     t.deepEqual([taken?.place, rest.length], [`127.0.0.1:${a!.port}`, 0]);
     t.true(taken?.why.endsWith(`(process ${process.pid})`), taken?.why);
-    const [ours] = await takenPlaces([`127.0.0.1:${stand.ports.http}`]);
+    const [ours] = await findUnavailableAddresses([`127.0.0.1:${stand.ports.http}`]);
     t.regex(ours?.why ?? '', /^the port is in use by another cluster's ingress proxy \(process \d+\)/);
   });
 

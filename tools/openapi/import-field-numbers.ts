@@ -40,11 +40,11 @@ const expected: Readonly<Record<string, RegExp>> = {
   jsonSchema: /\.JSONSchemaPropsOr\w+$/,
 };
 
-function readMessages(folders: readonly string[]): Messages {
+function readMessages(directories: readonly string[]): Messages {
   const messages = new Map<string, readonly ProtoField[]>();
-  for (const folder of folders)
-    for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' }))
-      if (path.endsWith('generated.proto')) readFile(readFileSync(join(folder, path), 'utf8'), messages);
+  for (const directory of directories)
+    for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' }))
+      if (path.endsWith('generated.proto')) readFile(readFileSync(join(directory, path), 'utf8'), messages);
   return messages;
 }
 
@@ -84,7 +84,7 @@ function agrees(field: ProtoField, shape: FieldShape): boolean {
 
 /** These fields are in the envelope, not in the message. */
 const typeMeta = ['apiVersion', 'kind'];
-const complaints: string[] = [];
+const mismatches: string[] = [];
 
 /**
  * Normalizes a field name for comparison. A few differ in case (uID, Webhooks) or punctuation ($ref,
@@ -106,20 +106,20 @@ function numbersOf(schema: string, shape: TypeShape, messages: Messages): string
         seen.add(name);
       } else if (!known && messages.has(field.type)) take(field.type, `${prefix}${field.number}.`);
       else
-        complaints.push(
+        mismatches.push(
           `${schema}.${field.name}: ${field.label} ${field.type} in the proto file, but ${JSON.stringify(known)} in the type table`,
         );
     }
   };
   take(schema, '');
   for (const name in shape.fields)
-    if (!seen.has(name) && !typeMeta.includes(name)) complaints.push(`${schema}.${name}: no field number found`);
+    if (!seen.has(name) && !typeMeta.includes(name)) mismatches.push(`${schema}.${name}: no field number found`);
   return found.join(' ');
 }
 
-const [out, ...folders] = process.argv.slice(2);
-if (!out || folders.length === 0) throw new Error('usage: import-field-numbers OUT DIRECTORY...');
-const messages = readMessages(folders);
+const [out, ...directories] = process.argv.slice(2);
+if (!out || directories.length === 0) throw new Error('usage: import-field-numbers OUT DIRECTORY...');
+const messages = readMessages(directories);
 const table = JSON.parse(loadArtifact('table.json').toString()) as Record<string, TypeShape>;
 const numbers: Record<string, string> = {};
 for (const [schema, shape] of Object.entries(table)) {
@@ -128,4 +128,4 @@ for (const [schema, shape] of Object.entries(table)) {
     numbers[schema] = numbersOf(schema, shape, messages);
 }
 writeFileSync(out, `${JSON.stringify(numbers, null, 2)}\n`);
-console.log([...complaints, `${Object.keys(numbers).length} types`].join('\n'));
+console.log([...mismatches, `${Object.keys(numbers).length} types`].join('\n'));

@@ -23,7 +23,7 @@ export function readAddedAffinity(reader: FieldReader, args: Fields, path: strin
     ...(fields[REQUIRED] ? { [REQUIRED]: { nodeSelectorTerms: requiredTerms } } : {}),
     [PREFERRED]: preferredTerms.map(({ weight, term }) => ({ weight, preference: term })),
   });
-  reader.refuse(...errors);
+  reader.reject(...errors);
   if (requiredTerms.length + preferredTerms.length === 0) return {};
   return {
     addedAffinity: {

@@ -32,9 +32,9 @@ export function readDefaultSpread(reader: FieldReader, args: Fields, path: strin
   const entries = reader.list(args['defaultConstraints'], at);
   const constraints = entries.map((entry, i) => readConstraint(reader, entry, `${at}[${i}]`));
   const type = reader.text(args['defaultingType'], typeAt, 'System');
-  if (type !== 'System' && type !== 'List') reader.refuse(notSupported(typeAt, type, ['System', 'List']));
+  if (type !== 'System' && type !== 'List') reader.reject(notSupported(typeAt, type, ['System', 'List']));
   else if (type === 'System' && constraints.length > 0)
-    reader.refuse(invalid(typeAt, type, 'when .defaultConstraints are not empty'));
+    reader.reject(invalid(typeAt, type, 'when .defaultConstraints are not empty'));
   refuseRepeats(reader, constraints, at);
   return { defaultSpread: type === 'List' ? constraints : systemSpread };
 }
@@ -60,7 +60,7 @@ function readConstraint(reader: FieldReader, value: unknown, path: string): Spre
   if (minDomains < 1) errors.push(invalid(child(path, 'minDomains'), minDomains, 'must be greater than zero'));
   if (!POLICIES.includes(affinity)) errors.push(notSupported(child(path, 'nodeAffinityPolicy'), affinity, POLICIES));
   if (!POLICIES.includes(taints)) errors.push(notSupported(child(path, 'nodeTaintsPolicy'), taints, POLICIES));
-  reader.refuse(...errors);
+  reader.reject(...errors);
   return {
     topologyKey,
     maxSkew,
@@ -75,7 +75,7 @@ function refuseRepeats(reader: FieldReader, constraints: readonly SpreadConstrai
   const seen = new Set<string>();
   for (const [i, { topologyKey, isHard }] of constraints.entries()) {
     const pair = `{${topologyKey}, ${isHard ? WHEN[0] : WHEN[1]}}`;
-    if (seen.has(pair)) reader.refuse(duplicate(`${path}[${i}]`, pair));
+    if (seen.has(pair)) reader.reject(duplicate(`${path}[${i}]`, pair));
     seen.add(pair);
   }
 }

@@ -39,7 +39,7 @@ export function readPlugInConfig(reader: FieldReader, value: unknown, path: stri
     const at = `${path}[${i}]`;
     const fields = reader.fields(entry, at, ['name', 'args']);
     const name = reader.text(fields['name'], child(at, 'name'));
-    if (seen.has(name)) reader.refuse(duplicate(at, name));
+    if (seen.has(name)) reader.reject(duplicate(at, name));
     seen.add(name);
     settings = { ...settings, ...readArgs(reader, name, fields['args'], at) };
   }
@@ -50,15 +50,15 @@ function readArgs(reader: FieldReader, name: string, value: unknown, at: string)
   const args = argsOf[name];
   const path = child(at, 'args');
   if (!args) {
-    if (!plugIns.has(name) || removedPlugIns.has(name)) reader.say(`${at}: plugin "${name}" does not exist`);
-    else if (plugIns.get(name)?.isUnsupported) reader.say(`${at}: plugin "${name}" is not supported`);
-    else if (value) reader.refuse(forbidden(path, `plugin "${name}" has no arguments`));
+    if (!plugIns.has(name) || removedPlugIns.has(name)) reader.report(`${at}: plugin "${name}" does not exist`);
+    else if (plugIns.get(name)?.isUnsupported) reader.report(`${at}: plugin "${name}" is not supported`);
+    else if (value) reader.reject(forbidden(path, `plugin "${name}" has no arguments`));
     return {};
   }
   const fields = reader.fields(value, path, ['apiVersion', 'kind', ...args.fields]);
   const kind = reader.text(fields['kind'], child(path, 'kind'), `${name}Args`);
   if (kind !== `${name}Args`) {
-    reader.refuse(invalid(path, kind, 'has to match plugin args'));
+    reader.reject(invalid(path, kind, 'has to match plugin args'));
     return {};
   }
   return args.read(reader, fields, path);
@@ -80,10 +80,10 @@ function readPreemption(reader: FieldReader, args: Fields, path: string): Settin
     defaultProfile.minCandidateNodesAbsolute,
   );
   if (percentage < 0 || percentage > 100)
-    reader.refuse(invalid(percentageAt, percentage, 'not in valid range [0, 100]'));
-  if (absolute < 0) reader.refuse(invalid(absoluteAt, absolute, 'not in valid range [0, inf)'));
+    reader.reject(invalid(percentageAt, percentage, 'not in valid range [0, 100]'));
+  if (absolute < 0) reader.reject(invalid(absoluteAt, absolute, 'not in valid range [0, inf)'));
   if (percentage === 0 && absolute === 0)
-    reader.refuse(
+    reader.reject(
       invalid(percentageAt, 0, 'cannot be zero at the same time as minCandidateNodesAbsolute'),
       invalid(absoluteAt, 0, 'cannot be zero at the same time as minCandidateNodesPercentage'),
     );
@@ -93,7 +93,7 @@ function readPreemption(reader: FieldReader, args: Fields, path: string): Settin
 function readInterPodAffinity(reader: FieldReader, args: Fields, path: string): Settings {
   const at = child(path, 'hardPodAffinityWeight');
   const weight = reader.wholeNumber(args['hardPodAffinityWeight'], at, defaultProfile.hardPodAffinityWeight);
-  if (weight < 0 || weight > 100) reader.refuse(invalid(at, weight, 'not in valid range [0, 100]'));
+  if (weight < 0 || weight > 100) reader.reject(invalid(at, weight, 'not in valid range [0, 100]'));
   const ignores = child(path, 'ignorePreferredTermsOfExistingPods');
   return {
     hardPodAffinityWeight: weight,

@@ -37,7 +37,7 @@ function readSet(reader: FieldReader, value: unknown, path: string, setName: Set
     const at = `${child(path, 'enabled')}[${i}]`;
     const { name, weight } = readPlugIn(reader, entry, at);
     const why = validateEnabled(name, setName, kind, enabled);
-    if (why) reader.say(`${at}: ${why}`);
+    if (why) reader.report(`${at}: ${why}`);
     else enabled.set(name, weight);
   }
   for (const [i, entry] of reader.list(fields['disabled'], child(path, 'disabled')).entries()) {
@@ -45,7 +45,7 @@ function readSet(reader: FieldReader, value: unknown, path: string, setName: Set
     const { name } = readPlugIn(reader, entry, at);
     // Kubernetes ignores unknown names here, but a typo would leave the plugin enabled.
     if (name !== '*' && !plugIns.has(name) && !removedPlugIns.has(name))
-      reader.say(`${at}: ${kind} "${name}" does not exist`);
+      reader.report(`${at}: ${kind} "${name}" does not exist`);
     disabled.add(name);
   }
   return { enabled, disabled };
@@ -57,7 +57,7 @@ function readPlugIn(reader: FieldReader, value: unknown, path: string): { name: 
   const fields = reader.fields(value, path, ['name', 'weight']);
   const weight = reader.wholeNumber(fields['weight'], child(path, 'weight'));
   if (weight < 0 || weight > WEIGHT_MAX)
-    reader.refuse(invalid(child(path, 'weight'), weight, `not in valid range [1, ${WEIGHT_MAX}]`));
+    reader.reject(invalid(child(path, 'weight'), weight, `not in valid range [1, ${WEIGHT_MAX}]`));
   return { name: reader.text(fields['name'], child(path, 'name')), weight };
 }
 

@@ -44,28 +44,28 @@ function readIgnored(
       errors.push(invalid(at, name, "resource group name can't contain '/'"));
     pushInvalid(errors, at, name, qualifiedName(name));
   }
-  reader.refuse(...errors);
+  reader.reject(...errors);
   return names;
 }
 
 function readStrategy(reader: FieldReader, value: unknown, path: string): ScoringStrategy {
   const fields = reader.fields(value, path, ['type', 'resources', 'requestedToCapacityRatio']);
   const type = reader.text(fields['type'], child(path, 'type')) as Strategy;
-  if (!strategies.includes(type)) reader.refuse(notSupported(child(path, 'type'), type, strategies));
+  if (!strategies.includes(type)) reader.reject(notSupported(child(path, 'type'), type, strategies));
   const resources = readResources(reader, fields['resources'], child(path, 'resources'));
   for (const [i, { name, weight }] of resources.entries()) {
     if (weight > 0 && weight <= 100) continue;
     const why = `resource weight of ${name} not in valid range (0, 100]`;
-    reader.refuse(invalid(`${child(path, 'resources')}[${i}].weight`, weight, why));
+    reader.reject(invalid(`${child(path, 'resources')}[${i}].weight`, weight, why));
   }
   const ratio = fields['requestedToCapacityRatio'];
   const ratioPath = child(path, 'requestedToCapacityRatio');
   const some = resources.length > 0 ? resources : defaultProfile.scoring.resources;
   if (type !== 'RequestedToCapacityRatio') {
-    if (ratio) reader.refuse(forbidden(ratioPath, 'must be nil when type is not RequestedToCapacityRatio'));
+    if (ratio) reader.reject(forbidden(ratioPath, 'must be nil when type is not RequestedToCapacityRatio'));
     return { type, resources: some };
   }
-  if (!ratio) reader.refuse(required(ratioPath, 'must be specified when type is RequestedToCapacityRatio'));
+  if (!ratio) reader.reject(required(ratioPath, 'must be specified when type is RequestedToCapacityRatio'));
   const { shape } = reader.fields(ratio, ratioPath, ['shape']);
   return { type, resources: some, shape: ratio ? readShape(reader, shape, child(ratioPath, 'shape')) : [] };
 }
@@ -91,16 +91,16 @@ function readShape(reader: FieldReader, value: unknown, path: string): ShapePoin
       score: reader.wholeNumber(fields['score'], child(at, 'score')),
     };
   });
-  if (shape.length === 0) reader.refuse(required(path, 'at least one point must be specified'));
+  if (shape.length === 0) reader.reject(required(path, 'at least one point must be specified'));
   const unsorted = shape.findIndex(({ utilization }, i) => i > 0 && shape[i - 1]!.utilization >= utilization);
   if (unsorted > 0) {
     const at = `${path}[${unsorted}].utilization`;
-    reader.refuse(invalid(at, shape[unsorted]!.utilization, 'values must be sorted in increasing order'));
+    reader.reject(invalid(at, shape[unsorted]!.utilization, 'values must be sorted in increasing order'));
   }
   for (const [i, { utilization, score }] of shape.entries()) {
     if (utilization < 0 || utilization > 100)
-      reader.refuse(invalid(`${path}[${i}].utilization`, utilization, 'not in valid range [0, 100]'));
-    if (score < 0 || score > 10) reader.refuse(invalid(`${path}[${i}].score`, score, 'not in valid range [0, 10]'));
+      reader.reject(invalid(`${path}[${i}].utilization`, utilization, 'not in valid range [0, 100]'));
+    if (score < 0 || score > 10) reader.reject(invalid(`${path}[${i}].score`, score, 'not in valid range [0, 10]'));
   }
   return shape;
 }
@@ -110,9 +110,9 @@ export function readBalancedResources(reader: FieldReader, args: Fields, path: s
   const resources = readResources(reader, args['resources'], at);
   const seen = new Set<string>();
   for (const [i, { name, weight }] of resources.entries()) {
-    if (seen.has(name)) reader.refuse(duplicate(`${at}[${i}].name`, name));
+    if (seen.has(name)) reader.reject(duplicate(`${at}[${i}].name`, name));
     seen.add(name);
-    if (weight !== 1) reader.refuse(invalid(`${at}[${i}].weight`, weight, 'must be 1'));
+    if (weight !== 1) reader.reject(invalid(`${at}[${i}].weight`, weight, 'must be 1'));
   }
   return resources.length > 0 ? { balancedResources: [...seen] } : {};
 }

@@ -49,7 +49,7 @@ export function schedulerConfiguration(document: unknown): SchedulerConfiguratio
   if (why) throw new SchedulerConfigurationError([why]);
   const fields = reader.fields(document, '', FIELDS);
   if (reader.list(fields['extenders'], 'extenders').length > 0)
-    reader.refuse(forbidden('extenders', 'extenders are not supported'));
+    reader.reject(forbidden('extenders', 'extenders are not supported'));
   const percentage = readPercentage(reader, fields, '', 0);
   const configuration = {
     profiles: readProfiles(reader, fields['profiles'], percentage),
@@ -73,10 +73,10 @@ function readBackoff(
 ): Pick<SchedulerConfiguration, 'podInitialBackoffMs' | 'podMaxBackoffMs'> {
   const initial = reader.wholeNumber(fields['podInitialBackoffSeconds'], 'podInitialBackoffSeconds', 1);
   const most = reader.wholeNumber(fields['podMaxBackoffSeconds'], 'podMaxBackoffSeconds', 10);
-  if (initial <= 0) reader.refuse(invalid('podInitialBackoffSeconds', initial, 'must be greater than 0'));
+  if (initial <= 0) reader.reject(invalid('podInitialBackoffSeconds', initial, 'must be greater than 0'));
   if (most < initial) {
     const why = 'must be greater than or equal to PodInitialBackoffSeconds';
-    reader.refuse(invalid('podMaxBackoffSeconds', most, why));
+    reader.reject(invalid('podMaxBackoffSeconds', most, why));
   }
   return { podInitialBackoffMs: initial * 1000, podMaxBackoffMs: most * 1000 };
 }
@@ -85,7 +85,7 @@ function readPercentage(reader: FieldReader, fields: Fields, path: string, fallb
   const at = child(path, 'percentageOfNodesToScore');
   if (fields['percentageOfNodesToScore'] === undefined) return fallback;
   const percentage = reader.wholeNumber(fields['percentageOfNodesToScore'], at, fallback);
-  if (percentage < 0 || percentage > 100) reader.refuse(invalid(at, percentage, 'not in valid range [0-100]'));
+  if (percentage < 0 || percentage > 100) reader.reject(invalid(at, percentage, 'not in valid range [0-100]'));
   return percentage;
 }
 
@@ -94,7 +94,7 @@ function readProfiles(reader: FieldReader, value: unknown, percentage: number): 
   const entries = listed.length > 0 ? listed : [{}];
   const profiles = new Map<string, SchedulerProfile>();
   if (entries.length > PROFILES_MAX) {
-    reader.say(`profiles: Too many: ${entries.length}: must have at most ${PROFILES_MAX} items`);
+    reader.report(`profiles: Too many: ${entries.length}: must have at most ${PROFILES_MAX} items`);
     return profiles;
   }
   for (const [i, entry] of entries.entries()) {
@@ -103,8 +103,8 @@ function readProfiles(reader: FieldReader, value: unknown, percentage: number): 
     const profile = readProfile(reader, entry, path, fallback, percentage);
     const { schedulerName } = profile;
     const at = child(path, 'schedulerName');
-    if (!schedulerName) reader.refuse(required(at));
-    else if (profiles.has(schedulerName)) reader.refuse(duplicate(at, schedulerName));
+    if (!schedulerName) reader.reject(required(at));
+    else if (profiles.has(schedulerName)) reader.reject(duplicate(at, schedulerName));
     profiles.set(schedulerName, profile);
   }
   return profiles;
@@ -141,13 +141,13 @@ const scoresOf = (sets: PlugInSets): Record<string, number> =>
 function checkRequiredPlugIns(reader: FieldReader, sets: PlugInSets, path: string, name: string): void {
   const at = child(path, 'plugins');
   if (!enabledAt('queueSort', sets).has('PrioritySort'))
-    reader.say(`${at}: only one queue sort plugin required for profile with scheduler name "${name}", but got 0`);
+    reader.report(`${at}: only one queue sort plugin required for profile with scheduler name "${name}", but got 0`);
   if (!enabledAt('bind', sets).has('DefaultBinder'))
-    reader.say(`${at}: at least one bind plugin is needed for profile with scheduler name "${name}"`);
+    reader.report(`${at}: at least one bind plugin is needed for profile with scheduler name "${name}"`);
   if (!enabledAt('preEnqueue', sets).has('SchedulingGates'))
-    reader.say(`${at}.preEnqueue: SchedulingGates cannot be disabled: a pod with scheduling gates cannot be bound`);
+    reader.report(`${at}.preEnqueue: SchedulingGates cannot be disabled: a pod with scheduling gates cannot be bound`);
   const filters = enabledAt('filter', sets);
   const off = REQUIRED_FILTERS.filter((filter) => !filters.has(filter));
   if (off.length > 0)
-    reader.say(`${at}.filter: ${off.join(', ')} cannot be disabled: nodes reject pods that fail these filters`);
+    reader.report(`${at}.filter: ${off.join(', ')} cannot be disabled: nodes reject pods that fail these filters`);
 }

@@ -5,18 +5,18 @@ import type {
   BasicAuthFilter,
 } from '../../../networking/proxy/proxy-filters.js';
 import { isWebServerHash } from '../../../networking/proxy/read-users.js';
-import { hexOf, isSet, quoted, refusal } from './config-text.js';
-import { authHeaderLines, authRefusalLines, IS_AUTHENTICATED, subrequestLines } from './forward-auth-lines.js';
+import { hexOf, isSet, quoted, errorResponseRule } from './config-text.js';
+import { authHeaderLines, authDenialLines, IS_AUTHENTICATED, subrequestLines } from './forward-auth-lines.js';
 import type { SharedParts } from './shared-parts.js';
 import { templateFormat } from './template-format.js';
 
-const FORBIDDEN = refusal(403, 'forbidden', 'Access is denied.');
+const FORBIDDEN = errorResponseRule(403, 'forbidden', 'Access is denied.');
 
 export function clientCertificateLines({ mode, subject, errorPage, isForwarded }: ClientCertificateFilter): string[] {
   const [isPresent, isValid] = ['{ ssl_c_used }', '{ ssl_c_verify 0 }'];
   const refuse = errorPage
     ? `http-request return status 302 hdr location ${templateFormat(errorPage)}`
-    : refusal(400, 'client-certificate', 'A valid client certificate is required.');
+    : errorResponseRule(400, 'client-certificate', 'A valid client certificate is required.');
   const name = (of: 's' | 'i') => `ssl_c_${of}_dn(,0,rfc2253)`;
   const pem =
     "-----BEGIN%%20CERTIFICATE-----%%0A%[ssl_c_der,base64,regsub('(.{1,64})','\\1 ',g),url_enc,regsub(%20,%0A,g)]-----END%%20CERTIFICATE-----%%0A";
@@ -63,7 +63,7 @@ export function loginLines(shared: SharedParts, name: string, filters: ProxyFilt
   if (satisfiesAny && !forwardAuth?.signIn) lines.push(...challenge(isRefused));
   return [
     ...lines,
-    ...(forwardAuth ? authRefusalLines(forwardAuth, isRefused) : []),
+    ...(forwardAuth ? authDenialLines(forwardAuth, isRefused) : []),
     // The credentials are meant for the proxy. An application with its own authentication would reject them.
     ...(users ? ['http-request del-header Authorization'] : []),
     ...(forwardAuth ? authHeaderLines(forwardAuth) : []),

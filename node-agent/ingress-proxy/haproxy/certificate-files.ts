@@ -31,7 +31,7 @@ const authoritiesOf = ({ clients, invited, requested }: ServerName): string | un
  * Whether handshakes succeed with invalid client certificates. HAProxy can allow that only for a whole port, so it is
  * off if any name on the port relies on the handshake alone. Names with `invited` then request no certificate.
  */
-export const overlooksFlaws = ({ names }: TlsService): boolean =>
+export const ignoresInvalidClientCertificates = ({ names }: TlsService): boolean =>
   names.some(({ invited, requested }) => (invited ?? requested) !== undefined) &&
   names.every(({ clients }) => clients === undefined);
 
@@ -56,7 +56,7 @@ const NO_NAME = 'none.invalid';
  */
 export function certificateList(serves: TlsService): Map<string, readonly string[]> {
   const { otherNames } = serves;
-  const names = overlooksFlaws(serves) ? serves.names : serves.names.map(uninvited);
+  const names = ignoresInvalidClientCertificates(serves) ? serves.names : serves.names.map(uninvited);
   const list = new Map<string, string[]>();
   const any = names.find(({ name }) => name === '');
   for (const file of any?.certificates?.length ? filesOf(any) : []) list.set(file, [...askingOf(any!), NO_NAME]);

@@ -8,32 +8,32 @@ import type {
   TlsService,
 } from '../../../networking/proxy/routing-table.js';
 import { LOGGED_HEADERS } from '../requests/request-line.js';
-import { BackendBook } from './backend-book.js';
+import { BackendRegistry } from './backend-registry.js';
 import { BackendNames } from './backend-names.js';
-import { certificateList, certificateTexts, overlooksFlaws } from './certificate-files.js';
-import { placeText } from './config-text.js';
+import { certificateList, certificateTexts, ignoresInvalidClientCertificates } from './certificate-files.js';
+import { socketAddressText } from './config-text.js';
 import { SUBREQUEST_SOCKET } from './forward-auth-lines.js';
 import { closingLines, openingLines, proxyProtocolLines } from './frontend-lines.js';
 import { globalLines } from './global-lines.js';
 import {
-  endedId,
-  endedNames,
-  endedTls,
+  terminatedId,
+  terminatedNames,
+  terminatedTls,
   goesByName,
   hasRequests,
-  innerPlace,
+  innerSocketAddress,
   passedTcp,
   passedTls,
-} from './passed-bytes.js';
+} from './tcp-frontends.js';
 import { sources } from './lua/sources.mjs';
 import { scopeRules } from './misdirected.js';
 import { type PathGuards, pathGuards } from './path-guards.js';
 import type { ProxyFiles } from './proxy-files.js';
 import type { ProxySettings } from './proxy-settings.js';
-import { type RuleWay, requestRules, wayLines, type RuleFlag } from './request-rules.js';
+import { type RuleRoute, requestRules, useBackendLines, type RuleFlag } from './request-rules.js';
 
 /** The node-specific inputs. */
-export interface EdgePlace {
+export interface ProxyNodeContext {
   /** The addresses for listeners that specify none. */
   readonly addresses: readonly string[];
   /** An address that only this node's pods can reach. */
@@ -52,10 +52,11 @@ export interface EdgePlace {
 }
 
 /** The addresses, such as `127.0.0.1:80`, on which a listener accepts external clients on this node. */
-export const placesOf = (
+export const listenAddressesOf = (
   { address, port }: Pick<ProxyListener, 'address' | 'port'>,
-  { addresses, ports }: Pick<EdgePlace, 'addresses' | 'ports'>,
-): string[] => (address === undefined ? addresses : [address]).map((one) => placeText(one, ports?.[port] ?? port));
+  { addresses, ports }: Pick<ProxyNodeContext, 'addresses' | 'ports'>,
+): string[] =>
+  (address === undefined ? addresses : [address]).map((one) => socketAddressText(one, ports?.[port] ?? port));
 
 const EVERYWHERE = ['0.0.0.0', '::'];
 
@@ -63,28 +64,30 @@ const EVERYWHERE = ['0.0.0.0', '::'];
  * The additional addresses for pods: on the mapped port, which redirects use, and on the table's port, which pods
  * expect.
  */
-export function podPlacesOf(
+export function podListenAddressesOf(
   { address, port }: ProxyListener,
-  { addresses, podsAddress, ports }: Pick<EdgePlace, 'addresses' | 'podsAddress' | 'ports'>,
+  { addresses, podsAddress, ports }: Pick<ProxyNodeContext, 'addresses' | 'podsAddress' | 'ports'>,
 ): string[] {
   if (podsAddress === undefined || address !== undefined) return [];
   const own = ports?.[port] ?? port;
   const isThere = addresses.some((one) => one === podsAddress || EVERYWHERE.includes(one));
-  return [...new Set([own, port])].filter((one) => !(isThere && one === own)).map((one) => placeText(podsAddress, one));
+  return [...new Set([own, port])]
+    .filter((one) => !(isThere && one === own))
+    .map((one) => socketAddressText(podsAddress, one));
 }
 
 /** `names` assigns backends to pools. Derive it from that of the last table to avoid a reload. */
-export function compileTable(table: RoutingTable, place: EdgePlace, names = new BackendNames()): ProxyFiles {
+export function compileTable(table: RoutingTable, place: ProxyNodeContext, names = new BackendNames()): ProxyFiles {
   const { settings = {}, ownCertificate } = place;
   const portOf = (port: number) => place.ports?.[port] ?? port;
-  const book = new BackendBook(table.pools, portOf, names, place);
+  const book = new BackendRegistry(table.pools, portOf, names, place);
   const guards = pathGuards(table.listeners);
   const lists = new Map<string, ReadonlyMap<string, readonly string[]>>();
   const maps = new Map<string, ReadonlyMap<string, string>>();
   const indented = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
   const frontends = table.listeners.flatMap((listener) => {
     const { id, serves } = listener;
-    const places = [...placesOf(listener, place), ...podPlacesOf(listener, place)].filter(
+    const places = [...listenAddressesOf(listener, place), ...podListenAddressesOf(listener, place)].filter(
       (one) => !place.taken?.has(one),
     );
     const hasSubrequests = takesSubrequests(listener);
@@ -104,8 +107,8 @@ export function compileTable(table: RoutingTable, place: EdgePlace, names = new 
     for (const [file, map] of [...rules.maps, ...(scopes?.maps ?? [])]) maps.set(file, map);
     const { hosts, protocol } = serves;
     const frontend = { isTls: protocol === 'TLS', port: portOf(listener.port), hosts, settings, hasSubrequests };
-    const sockets = bytes ? [`${innerPlace(id, ownCertificate)} accept-proxy`] : places;
-    const subrequests = `bind ${innerPlace(SUBREQUEST_SOCKET, ownCertificate)} accept-proxy name ${SUBREQUEST_SOCKET}`;
+    const sockets = bytes ? [`${innerSocketAddress(id, ownCertificate)} accept-proxy`] : places;
+    const subrequests = `bind ${innerSocketAddress(SUBREQUEST_SOCKET, ownCertificate)} accept-proxy name ${SUBREQUEST_SOCKET}`;
     return [
       ...outer,
       `frontend ${id}`,
@@ -120,7 +123,7 @@ export function compileTable(table: RoutingTable, place: EdgePlace, names = new 
         ...rules.lines,
         ...(scopes?.lines ?? []),
         ...closingLines(frontend, portOf),
-        ...wayLines(rules.maps),
+        ...useBackendLines(rules.maps),
       ]),
     ];
   });
@@ -157,27 +160,27 @@ function bytesOf(
   id: string,
   serves: TlsService,
   places: readonly string[],
-  { ownCertificate }: EdgePlace,
-  book: BackendBook,
+  { ownCertificate }: ProxyNodeContext,
+  book: BackendRegistry,
 ): Pick<ProxyFiles, 'lines' | 'maps' | 'lists'> {
   const passed = passedTls(id, serves, places, ownCertificate, book);
-  const names = endedNames(serves);
+  const names = terminatedNames(serves);
   if (names.length === 0) return { ...passed, lists: new Map() };
-  const ended = endedTls(id, names, ownCertificate, book);
+  const ended = terminatedTls(id, names, ownCertificate, book);
   return {
     lines: [...passed.lines, ...ended.lines],
     maps: new Map([...passed.maps, ...ended.maps]),
-    lists: new Map([[`${endedId(id)}.list`, certificateList({ ...serves, names, otherNames: 'refuse' })]]),
+    lists: new Map([[`${terminatedId(id)}.list`, certificateList({ ...serves, names, otherNames: 'refuse' })]]),
   };
 }
 
 function wayOf(
-  book: BackendBook,
+  book: BackendRegistry,
   rule: ProxyRule | undefined,
   host: VirtualHost,
   guards: PathGuards,
   portOf: (port: number) => number,
-): RuleWay | undefined {
+): RuleRoute | undefined {
   const { name, otherwise } = host;
   if (!rule)
     return otherwise && book.wayOf({ id: `otherwise.${name}`, path: { kind: 'prefix', value: '/' } }, otherwise);
@@ -195,7 +198,7 @@ function tlsOptions(listener: string, serves: HttpService | TlsService): string 
     ` ssl crt-list ${listener}.list alpn h2,http/1.1`,
     ...(serves.otherNames === 'refuse' ? ['strict-sni'] : []),
     ...(asksClients(serves) ? ['no-tls-tickets'] : []),
-    ...(overlooksFlaws(serves) ? ['ca-ignore-err all crt-ignore-err all'] : []),
+    ...(ignoresInvalidClientCertificates(serves) ? ['ca-ignore-err all crt-ignore-err all'] : []),
   ].join(' ');
 }
 

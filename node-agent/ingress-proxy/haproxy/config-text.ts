@@ -16,12 +16,12 @@ export const hexOf = (text: string): string => Buffer.from(text).toString('hex')
 export const isName = (text: string): boolean => /^[\w.:*-]+$/.test(text);
 
 /** `address:port`, with IPv6 addresses in brackets. */
-export const placeText = (address: string, port: number): string =>
+export const socketAddressText = (address: string, port: number): string =>
   `${address.includes(':') ? `[${address}]` : address}:${port}`;
 
 /** The condition that a transaction variable is set. */
 export const isSet = (variable: string): string => `{ var(txn.${variable}) -m found }`;
 
 /** A rule that responds with one of the proxy's own errors. `reason` and `message` must not be user-supplied. */
-export const refusal = (status: number, reason: string, message: string): string =>
+export const errorResponseRule = (status: number, reason: string, message: string): string =>
   `http-request return status ${status} content-type text/plain string "${message}\\n" hdr x-troupe-edge ${reason}`;

@@ -1,6 +1,6 @@
 /** Generates the rules for external authentication. See lua/forward-auth.lua. */
 import type { ForwardAuthFilter } from '../../../networking/proxy/proxy-filters.js';
-import { isSet, literalFormat, quoted, refusal } from './config-text.js';
+import { isSet, literalFormat, quoted, errorResponseRule } from './config-text.js';
 import { removeAliasesLine } from './header-lines.js';
 import { templateFormat } from './template-format.js';
 
@@ -26,7 +26,7 @@ export function subrequestLines(auth: ForwardAuthFilter, socket: string, conditi
       : [];
   const names = auth.headers.map(({ name }) => name);
   return [
-    `${refusal(500, 'auth-loop', 'The authentication URL requires authentication itself.')} if ${IS_SUBREQUEST}`,
+    `${errorResponseRule(500, 'auth-loop', 'The authentication URL requires authentication itself.')} if ${IS_SUBREQUEST}`,
     `http-request set-var-fmt(txn.auth_method) ${literalFormat(auth.method)}`,
     `http-request set-var-fmt(txn.auth_target) ${templateFormat(auth.target)}`,
     ...words('auth_names', names),
@@ -48,15 +48,15 @@ function cookieLines({ alwaysSetsCookies }: ForwardAuthFilter): string[] {
 }
 
 /** The responses for a client that the server did not admit. `isRefused` is the HAProxy condition for that case. */
-export function authRefusalLines({ signIn }: ForwardAuthFilter, isRefused: string): string[] {
+export function authDenialLines({ signIn }: ForwardAuthFilter, isRefused: string): string[] {
   const hasStatus = (status: number) => `${isRefused} { var(txn.auth_status) -m int ${status} }`;
-  const unauthorized = refusal(401, 'unauthorized', 'Authentication is required.');
+  const unauthorized = errorResponseRule(401, 'unauthorized', 'Authentication is required.');
   return [
     ...(signIn
       ? [`http-request return status 302 hdr location ${templateFormat(signIn)} if ${hasStatus(401)}`]
       : [`${unauthorized} hdr www-authenticate %[var(txn.auth_challenge)] if ${hasStatus(401)}`]),
-    `${refusal(403, 'forbidden', 'Access is denied.')} if ${hasStatus(403)}`,
-    `${refusal(500, 'auth-failed', 'The authentication server is unavailable or returned an unexpected status.')} if ${isRefused}`,
+    `${errorResponseRule(403, 'forbidden', 'Access is denied.')} if ${hasStatus(403)}`,
+    `${errorResponseRule(500, 'auth-failed', 'The authentication server is unavailable or returned an unexpected status.')} if ${isRefused}`,
   ];
 }
 

@@ -1,9 +1,9 @@
 /** Generates the rules that an HTTP frontend applies to every request, before and after the route lookup. */
 import type { VirtualHost } from '../../../networking/proxy/routing-table.js';
-import { isSet, literalFormat, refusal } from './config-text.js';
+import { isSet, literalFormat, errorResponseRule } from './config-text.js';
 import { IS_SUBREQUEST } from './forward-auth-lines.js';
 import { DEFAULT_HSTS, type ProxySettings } from './proxy-settings.js';
-import { ASKED_HOST, hasFlag } from './request-rules.js';
+import { REQUESTED_HOST, hasFlag } from './request-rules.js';
 
 export interface Frontend {
   readonly isTls: boolean;
@@ -19,7 +19,7 @@ const ACME_PATH = '/.well-known/acme-challenge/';
 /** How many proxies may stand between the client and the node. */
 const HOPS_MAX = 5;
 const IS_ABSOLUTE = '!{ url -m beg / } !{ fc_http_major 2 }';
-const BAD_REQUEST = refusal(400, 'bad-request', 'The request is malformed.');
+const BAD_REQUEST = errorResponseRule(400, 'bad-request', 'The request is malformed.');
 
 /** Formatting an address costs a fiftieth of a request, so it is done once per connection where that is possible. */
 export const clientFormat = ({ trustedProxies }: ProxySettings): string =>
@@ -137,7 +137,7 @@ export function closingLines(frontend: Frontend, portOf: (port: number) => numbe
 
 const guardLines = ({ hasSubrequests }: Frontend): string[] => [
   `http-request lua.check_readings if ${hasFlag('mixedGuards')}`,
-  `${refusal(400, 'ambiguous-path', 'The backend could read this path as another one that has access rules.')} if ${hasFlag('mixedGuards')} !${isSet('unambiguous')}`,
+  `${errorResponseRule(400, 'ambiguous-path', 'The backend could read this path as another one that has access rules.')} if ${hasFlag('mixedGuards')} !${isSet('unambiguous')}`,
   // Symfony, Laminas and IIS route by these headers instead of the path.
   ...['X-Original-URL', 'X-Rewrite-URL'].map(
     (name) => `http-request del-header ${name} if ${isSet('unambiguous')}${hasSubrequests ? ` !${IS_SUBREQUEST}` : ''}`,
@@ -156,7 +156,7 @@ function httpsRedirectLines(
   const isExempt = `!{ var(txn.path) -m beg ${ACME_PATH} }${hasSubrequests ? ` !${IS_SUBREQUEST}` : ''}`;
   return [...distinct].flatMap(([key, { status, port }]) => {
     const redirect = (shown: string) =>
-      `http-request redirect code ${status} location 'https://%[${ASKED_HOST}]${shown}%[pathq]' if { var(txn.hit),field(3,|) -m str ${key} } { var(txn.scheme) -m str http } ${isExempt}`;
+      `http-request redirect code ${status} location 'https://%[${REQUESTED_HOST}]${shown}%[pathq]' if { var(txn.hit),field(3,|) -m str ${key} } { var(txn.scheme) -m str http } ${isExempt}`;
     // The clients of a proxy in front use its ports, not the node's.
     return port === 443 ? [redirect('')] : [`${redirect('')} ${isSet('trusted')}`, redirect(`:${port}`)];
   });

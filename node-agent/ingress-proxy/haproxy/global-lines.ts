@@ -1,6 +1,6 @@
 /** Generates the global and defaults sections of HAProxy's configuration. */
 import { REQUEST_LINE } from '../requests/request-line.js';
-import type { EdgePlace } from './compile-table.js';
+import type { ProxyNodeContext } from './compile-table.js';
 import { clientFormat } from './frontend-lines.js';
 import { DEFAULT_HEADER_BYTES, DEFAULT_HEADERS } from './proxy-settings.js';
 import { PIPE_NUMBER } from '../requests/request-pipe.js';
@@ -25,7 +25,7 @@ export interface GlobalNeeds {
 }
 
 export const globalLines = (
-  { user, settings = {} }: EdgePlace,
+  { user, settings = {} }: ProxyNodeContext,
   { missing, asksClients, headerBytes, scripts }: GlobalNeeds,
 ): string[] => [
   'global',

@@ -1,6 +1,6 @@
 /** Generates rate limits and the size limit of request bodies. See lua/limits.lua. */
 import type { RateLimitFilter } from '../../../networking/proxy/proxy-filters.js';
-import { isSet, refusal } from './config-text.js';
+import { isSet, errorResponseRule } from './config-text.js';
 import type { SharedParts } from './shared-parts.js';
 
 /** The number of clients tracked per zone. Beyond that, HAProxy evicts the least recent ones. */
@@ -22,7 +22,7 @@ export function rateLines(shared: SharedParts, name: string, rate: RateLimitFilt
     `http-request track-sc0 src table rate:${zone} if ${isLimited}`,
     ...limits.flatMap(({ requestsMax, perSeconds, burst }, slot) => [
       `http-request lua.take_from_bucket ${slot} ${(requestsMax * 60) / perSeconds} ${burst} if ${isLimited}`,
-      `${refusal(status, 'rate-limit', 'Too many requests. Try again later.')} if ${isLimited} !${isSet(`bucket${slot}`)}`,
+      `${errorResponseRule(status, 'rate-limit', 'Too many requests. Try again later.')} if ${isLimited} !${isSet(`bucket${slot}`)}`,
     ]),
     ...limits.map((_, slot) => `http-request sc-set-gpt(${slot},0) var(txn.bucket${slot}) if ${isLimited}`),
   ];
@@ -31,7 +31,7 @@ export function rateLines(shared: SharedParts, name: string, rate: RateLimitFilt
 export function bodyLimitLines(shared: SharedParts, bytesMax: number): string[] {
   shared.scripts.add('limits.lua');
   return [
-    `${refusal(413, 'body-too-large', 'The request body is too large.')} if { req.hdr_val(content-length) gt ${bytesMax} }`,
+    `${errorResponseRule(413, 'body-too-large', 'The request body is too large.')} if { req.hdr_val(content-length) gt ${bytesMax} }`,
     `http-request set-var(txn.body_limit) int(${bytesMax}) if { req.hdr(transfer-encoding) -m found } || { fc_http_major 2 } !{ req.hdr(content-length) -m found }`,
     'filter lua.limit_body',
     // A filter can end a request only with HAProxy's 400.

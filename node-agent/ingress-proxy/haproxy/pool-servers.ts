@@ -1,11 +1,11 @@
 /** Converts the endpoints of a pool to HAProxy servers. */
 import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
 import { fileOf } from './certificate-files.js';
-import { placeText } from './config-text.js';
+import { socketAddressText } from './config-text.js';
 import type { ProxyServer } from './proxy-files.js';
-import { ASKED_HOST } from './request-rules.js';
+import { REQUESTED_HOST } from './request-rules.js';
 
-export const authoritiesFile = (pool: string): string => `${pool}.ca.pem`;
+export const caFile = (pool: string): string => `${pool}.ca.pem`;
 
 /**
  * Keyed by server name. A removed server may still exist when another Service reuses its backend, so the name includes
@@ -19,7 +19,7 @@ export function serversOf(id: string, pool: BackendPool): Map<string, ProxyServe
     ends.map(({ address, port, isLeaving }): [string, ProxyServer] => {
       const place = `${address}:${port}`;
       const cookie = affinity ? ` cookie ${Buffer.from(place).toString('base64url')}` : '';
-      const server = { place: placeText(address, port), options: `${options}${cookie}`.trim() };
+      const server = { place: socketAddressText(address, port), options: `${options}${cookie}`.trim() };
       return [`${place}${suffix}`, { ...server, weight: isLeaving ? 0 : 1 }];
     }),
   );
@@ -29,8 +29,8 @@ function optionsOf(id: string, { protocol, trust }: BackendPool): string {
   if (protocol === 'h2c') return 'proto h2';
   if (protocol !== 'https') return '';
   const tls = 'ssl alpn h2,http/1.1';
-  if (!trust) return `${tls} verify none sni ${ASKED_HOST}`;
-  const file = trust.authorities ? authoritiesFile(id) : '@system-ca';
+  if (!trust) return `${tls} verify none sni ${REQUESTED_HOST}`;
+  const file = trust.authorities ? caFile(id) : '@system-ca';
   const own = trust.certificate === undefined ? '' : ` crt ${fileOf(trust.certificate)}`;
   return `${tls}${own} verify required ca-file ${file} verifyhost ${trust.name} sni str(${trust.name})`;
 }

@@ -9,7 +9,7 @@ import { ruleConditions } from './rule-conditions.js';
 /**
  * The routing result that a map stores for a rule: its backend, and the status and port of an HTTPS redirect, if any.
  */
-export interface RuleWay {
+export interface RuleRoute {
   readonly backend: string;
   readonly toHttps?: string | undefined;
   /** Set if one of several backends is picked by weight. */
@@ -36,7 +36,7 @@ export function requestRules(
   listener: string,
   hosts: readonly VirtualHost[],
   isHostUsed: boolean,
-  wayOf: (rule: ProxyRule | undefined, host: VirtualHost) => RuleWay | undefined,
+  wayOf: (rule: ProxyRule | undefined, host: VirtualHost) => RuleRoute | undefined,
 ): RequestRules {
   const file = (name: string) => `${listener}.${name}.map`;
   const [names, one, any, paths, drawn] = Array.from({ length: 5 }, () => new Map<string, string>());
@@ -68,7 +68,7 @@ export function requestRules(
       ...(isHostUsed || chain.length > 0 || one!.size + any!.size > 0
         ? [...hostLines(file), pathLine('var(txn.host)', file('path'))]
         : [
-            pathLine(`${ASKED_HOST},map_str(${file('host')},-)`, file('path')),
+            pathLine(`${REQUESTED_HOST},map_str(${file('host')},-)`, file('path')),
             `${pathLine('str(-)', file('path'))} ${notFound('hit')} !{ req.hdr(host) -m found }`,
           ]),
       ...chain,
@@ -93,12 +93,12 @@ function put(map: Map<string, string>, key: string, value: string): void {
 export const hostKey = ({ name, labels }: HostPattern): string => (labels === 'any' ? `*${name}` : name || '-');
 
 /** The requested host, without the port and a trailing dot. */
-export const ASKED_HOST = 'req.fhdr(host),host_only,lower,rtrim(.)';
+export const REQUESTED_HOST = 'req.fhdr(host),host_only,lower,rtrim(.)';
 
 /** The trailing slash keeps `/foo` from matching `/foobar/`. */
 const slashed = (path: string): string => (path.endsWith('/') ? path : `${path}/`);
 
-const hitText = (id: string, { backend, split, toHttps = '-', flags = [] }: RuleWay): string =>
+const hitText = (id: string, { backend, split, toHttps = '-', flags = [] }: RuleRoute): string =>
   [id, split ? DRAWN : backend, toHttps, flags.map((flag) => FLAGS[flag]).join('') || '-'].join('|');
 
 const asksForPathAlone = ({ path, method, headers, query, cookies }: ProxyRule): boolean =>
@@ -108,7 +108,7 @@ const notFound = (name: string): string => `if !{ var(txn.${name}) -m found }`;
 
 function hostLines(file: (name: string) => string): string[] {
   return [
-    `http-request set-var(txn.name) ${ASKED_HOST}`,
+    `http-request set-var(txn.name) ${REQUESTED_HOST}`,
     `http-request set-var(txn.host) var(txn.name),map_str(${file('host')})`,
     `http-request set-var(txn.host) var(txn.name),regsub('^[^.]+',''),map_str(${file('one')}) ${notFound('host')}`,
     `http-request set-var(txn.host) var(txn.name),map_end(${file('any')}) ${notFound('host')}`,
@@ -134,7 +134,7 @@ const drawLines = (file: string): string[] => [
 ];
 
 /** The last lines of a frontend. If no rule matched, they select nothing and the default backend responds. */
-export const wayLines = (maps: RequestRules['maps']): string[] => [
+export const useBackendLines = (maps: RequestRules['maps']): string[] => [
   ...([...maps].some(([file, { size }]) => file.endsWith('.drawn.map') && size > 0)
     ? ['use_backend %[var(txn.drawn)] if { var(txn.drawn) -m found }']
     : []),

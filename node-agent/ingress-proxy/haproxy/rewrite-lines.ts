@@ -1,8 +1,8 @@
 /** Generates path rewrites and redirects. */
 import type { PathRewrite } from '../../../networking/proxy/proxy-filters.js';
 import type { PathMatch, RedirectAction } from '../../../networking/proxy/routing-table.js';
-import { isSet, literalFormat, plainFormat, quoted, refusal } from './config-text.js';
-import { ASKED_HOST } from './request-rules.js';
+import { isSet, literalFormat, plainFormat, quoted, errorResponseRule } from './config-text.js';
+import { REQUESTED_HOST } from './request-rules.js';
 import { pathCondition } from './rule-conditions.js';
 import { templateFormat } from './template-format.js';
 
@@ -32,7 +32,7 @@ function templateRewriteLines(template: string): string[] {
     `http-request set-var-fmt(txn.target) ${templateFormat(target || '/')}`,
     'http-request set-var-fmt(txn.target) /%[var(txn.target)] unless { var(txn.target) -m beg / }',
     // A group can begin inside a segment: with `/app(.*)` and `/public/$1`, `/app../x` would leave `/public`.
-    `${refusal(400, 'bad-request', 'The rewritten path is not valid.')} if { var(txn.target) -m reg -i '^[^?]*(/|%2f)\\.\\.?(/|%2f|\\?|$)|[[:space:]]' }`,
+    `${errorResponseRule(400, 'bad-request', 'The rewritten path is not valid.')} if { var(txn.target) -m reg -i '^[^?]*(/|%2f)\\.\\.?(/|%2f|\\?|$)|[[:space:]]' }`,
     ...(keepsQuery ? appendQueryLines() : []),
     'http-request set-pathq %[var(txn.target)]',
   ];
@@ -56,7 +56,7 @@ export function redirectLines(
   if (location !== undefined) return locationLines(status, location, keepsQuery);
   const at = (number: number) => (scheme && ownPorts[scheme] === number ? '' : `:${number}`);
   const shownPort = port !== undefined ? at(portOf(port)) : scheme ? at(portOf(ownPorts[scheme])) : '%[var(txn.port)]';
-  const name = host === undefined ? `%[${ASKED_HOST}]` : plainFormat(host);
+  const name = host === undefined ? `%[${REQUESTED_HOST}]` : plainFormat(host);
   const to = (shown: string) =>
     `http-request redirect code ${status} location ${quoted(`${scheme ?? '%[var(txn.scheme)]'}://${name}${shown}%[pathq]`)}`;
   const schemes = (['http', 'https'] as const).filter((one) => !scheme && port && ownPorts[one] === portOf(port));

@@ -9,13 +9,13 @@ import {
   variablesOf,
 } from '../../../networking/proxy/template.js';
 import { plainFormat, quoted } from './config-text.js';
-import { ASKED_HOST } from './request-rules.js';
+import { REQUESTED_HOST } from './request-rules.js';
 
 /** They are evaluated before the request is rewritten. */
 const FORMATS: Readonly<Record<RequestVariable, string>> = {
   args: '%[query]',
   escaped_request_uri: '%[pathq,url_enc]',
-  host: `%[${ASKED_HOST}]`,
+  host: `%[${REQUESTED_HOST}]`,
   http_host: '%[req.fhdr(host)]',
   is_args: "%[query,regsub('.+','?')]",
   remote_addr: '%[src]',

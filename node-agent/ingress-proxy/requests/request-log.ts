@@ -4,7 +4,7 @@ import { RequestPipe } from './request-pipe.js';
 import { RequestCounts } from './request-counts.js';
 
 /** The log's destination. It accepts complete lines, and bounds its own size on disk. */
-export interface LogPlace {
+export interface LogDestination {
   readonly file: string;
   open(): Promise<{ write(lines: string): Promise<void>; close(): Promise<void> }>;
 }
@@ -16,12 +16,12 @@ const TAIL_BYTES_MAX = 1_000_000;
 export class RequestLog {
   readonly counts = new RequestCounts();
   readonly #pipe: RequestPipe;
-  #writer: ReturnType<LogPlace['open']> | undefined;
+  #writer: ReturnType<LogDestination['open']> | undefined;
 
   /** `folder` is HAProxy's directory. */
   constructor(
     folder: string,
-    private readonly place: LogPlace,
+    private readonly place: LogDestination,
   ) {
     this.#pipe = new RequestPipe(folder, (lines) => void this.#take(lines));
   }

@@ -2,42 +2,42 @@
 import { blockText } from './block-text.js';
 import type { KeyStart } from './cursor.js';
 import { inlineNode } from './inline-nodes.js';
-import { joined, readProperties, type Properties } from './node-properties.js';
+import { mergeProperties, readProperties, type Properties } from './node-properties.js';
 import type { NodeSource } from './node-source.js';
 import type { YamlMapping, YamlNode, YamlSequence } from './yaml-node.js';
 
 /** As a mapping value, a sequence may start in the same column as its key. */
-type Place = 'value' | 'item';
+type BlockContext = 'value' | 'item';
 
 /** Parses the node at the next token. Returns an empty node if that token belongs to an enclosing collection. */
-export function blockNode(source: NodeSource, place: Place, outer?: Properties): YamlNode {
+export function blockNode(source: NodeSource, context: BlockContext, outer?: Properties): YamlNode {
   const { cursor } = source;
   const { line } = cursor;
-  cursor.toToken();
+  cursor.skipToToken();
   if (cursor.isAtEnd || cursor.column < cursor.indent) return source.empty(outer, line);
   if (cursor.char === '|' || cursor.char === '>') return blockScalar(source, outer);
   if (cursor.column === cursor.indent)
-    return place === 'value' && cursor.isAtIndicator('-') ? listOf(source, outer) : source.empty(outer, line);
+    return context === 'value' && cursor.isAtIndicator('-') ? listOf(source, outer) : source.empty(outer, line);
   if (cursor.isAtIndicator('-')) return list(source, outer);
   if (cursor.isAtIndicator('?') || cursor.isAtIndicator(':')) return mapping(source, outer);
-  return inlineOrMapping(source, place, outer);
+  return inlineOrMapping(source, context, outer);
 }
 
 /**
  * Only the token after a node shows whether it is a key. If it is, `outer`, from an earlier line, belongs to the
  * mapping.
  */
-function inlineOrMapping(source: NodeSource, place: Place, outer: Properties | undefined): YamlNode {
+function inlineOrMapping(source: NodeSource, context: BlockContext, outer: Properties | undefined): YamlNode {
   const { cursor } = source;
   const { keyStart } = cursor;
   const own = readProperties(cursor);
-  if (own && cursor.line > keyStart.line) return blockNode(source, place, joined(cursor, outer, own));
-  if (cursor.char === '|' || cursor.char === '>') return blockScalar(source, joined(cursor, outer, own));
-  const node = inlineNode(source, own) ?? (own ? source.empty(own) : cursor.fail(whyNothing(source)));
-  cursor.toToken();
-  if (!cursor.isAtIndicator(':')) return source.withMore(node, own, outer);
+  if (own && cursor.line > keyStart.line) return blockNode(source, context, mergeProperties(cursor, outer, own));
+  if (cursor.char === '|' || cursor.char === '>') return blockScalar(source, mergeProperties(cursor, outer, own));
+  const node = inlineNode(source, own) ?? (own ? source.empty(own) : cursor.fail(describeUnexpectedToken(source)));
+  cursor.skipToToken();
+  if (!cursor.isAtIndicator(':')) return source.withOuterProperties(node, own, outer);
   if (cursor.endsKey(keyStart)) return mapping(source, outer, { ...keyStart, node });
-  return cursor.mayBeKey ? source.withMore(node, own, outer) : cursor.fail(whyNothing(source));
+  return cursor.mayBeKey ? source.withOuterProperties(node, own, outer) : cursor.fail(describeUnexpectedToken(source));
 }
 
 function blockScalar(source: NodeSource, properties: Properties | undefined): YamlNode {
@@ -47,7 +47,7 @@ function blockScalar(source: NodeSource, properties: Properties | undefined): Ya
 
 function list(source: NodeSource, properties: Properties | undefined): YamlSequence {
   const { cursor } = source;
-  if (!cursor.mayBeKey) cursor.fail(whyNothing(source));
+  if (!cursor.mayBeKey) cursor.fail(describeUnexpectedToken(source));
   return indented(source, cursor.column, () => {
     const node = listOf(source, properties);
     if (!cursor.isAtEnd && cursor.column >= cursor.indent) cursor.fail("did not find expected '-' indicator");
@@ -59,12 +59,12 @@ function list(source: NodeSource, properties: Properties | undefined): YamlSeque
 function listOf(source: NodeSource, properties: Properties | undefined): YamlSequence {
   const { cursor } = source;
   const line = properties?.line ?? cursor.line;
-  const node: YamlSequence = source.named({ kind: 'sequence', items: [], line }, properties);
+  const node: YamlSequence = source.registerAnchor({ kind: 'sequence', items: [], line }, properties);
   while (!cursor.isAtEnd && cursor.column === cursor.indent && cursor.isAtIndicator('-')) {
     cursor.at++;
     cursor.mayBeKey = true;
     node.items.push(blockNode(source, 'item'));
-    cursor.toToken();
+    cursor.skipToToken();
   }
   return node;
 }
@@ -75,10 +75,10 @@ function mapping(
   first?: KeyStart & { readonly node: YamlNode },
 ): YamlMapping {
   const { cursor } = source;
-  if (!first && !cursor.mayBeKey) cursor.fail(whyNothing(source));
+  if (!first && !cursor.mayBeKey) cursor.fail(describeUnexpectedToken(source));
   const { column } = first ?? cursor;
   const line = properties?.line ?? (first ?? cursor).line;
-  const node: YamlMapping = source.named({ kind: 'mapping', entries: [], line }, properties);
+  const node: YamlMapping = source.registerAnchor({ kind: 'mapping', entries: [], line }, properties);
   return indented(source, column, () => {
     if (first) node.entries.push([first.node, valueOf(source, false)]);
     while (hasEntry(source)) node.entries.push(entry(source));
@@ -87,7 +87,7 @@ function mapping(
 }
 
 function hasEntry({ cursor }: NodeSource): boolean {
-  cursor.toToken();
+  cursor.skipToToken();
   if (cursor.isAtEnd || cursor.column < cursor.indent) return false;
   if (cursor.column > cursor.indent || !cursor.mayBeKey) cursor.fail('did not find expected key');
   return true;
@@ -99,8 +99,8 @@ function entry(source: NodeSource): [key: YamlNode, value: YamlNode] {
   if (cursor.isAtIndicator(':')) return [source.empty(), valueOf(source, true)];
   const { keyStart } = cursor;
   const own = readProperties(cursor);
-  const key = inlineNode(source, own) ?? (own ? source.empty(own) : cursor.fail(whyNoKey(source)));
-  cursor.toToken();
+  const key = inlineNode(source, own) ?? (own ? source.empty(own) : cursor.fail(describeMissingKey(source)));
+  cursor.skipToToken();
   if (!cursor.isAtIndicator(':') || !cursor.endsKey(keyStart))
     cursor.fail("could not find expected ':'", keyStart.line);
   return [key, valueOf(source, false)];
@@ -112,7 +112,7 @@ function explicitEntry(source: NodeSource): [key: YamlNode, value: YamlNode] {
   cursor.at++;
   cursor.mayBeKey = true;
   const key = blockNode(source, 'value');
-  cursor.toToken();
+  cursor.skipToToken();
   const hasValue = !cursor.isAtEnd && cursor.column === cursor.indent && cursor.isAtIndicator(':');
   return [key, hasValue ? valueOf(source, true) : source.empty()];
 }
@@ -133,10 +133,10 @@ function indented<T>(source: NodeSource, column: number, read: () => T): T {
   return inner;
 }
 
-const whyNoKey = (source: NodeSource): string =>
-  source.cursor.isAtIndicator('-') ? 'did not find expected key' : whyNothing(source);
+const describeMissingKey = (source: NodeSource): string =>
+  source.cursor.isAtIndicator('-') ? 'did not find expected key' : describeUnexpectedToken(source);
 
-function whyNothing({ cursor }: NodeSource): string {
+function describeUnexpectedToken({ cursor }: NodeSource): string {
   if (cursor.isAtIndicator('-')) return 'block sequence entries are not allowed in this context';
   if (cursor.isAtIndicator('?')) return 'mapping keys are not allowed in this context';
   if (cursor.isAtIndicator(':')) return 'mapping values are not allowed in this context';

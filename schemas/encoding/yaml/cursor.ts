@@ -123,7 +123,7 @@ export class Cursor {
   }
 
   /** Skips whitespace, comments and line breaks. A tab is not allowed before a key. */
-  toToken(): void {
+  skipToToken(): void {
     for (;;) {
       while (this.char === ' ' || (this.char === '\t' && (this.brackets > 0 || !this.mayBeKey))) this.at++;
       if (this.char === '#') this.restOfLine();

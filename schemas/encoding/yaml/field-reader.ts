@@ -12,24 +12,24 @@ export const child = (path: string, name: string): string => (path ? `${path}.${
 export class FieldReader {
   readonly problems: string[] = [];
 
-  say(problem: string): void {
+  report(problem: string): void {
     this.problems.push(problem);
   }
 
   /** Returns undefined, so that a reader can return the call's result. */
-  refuse(...errors: readonly FieldError[]): undefined {
-    for (const { field, message } of errors) this.say(`${field}: ${message}`);
+  reject(...errors: readonly FieldError[]): undefined {
+    for (const { field, message } of errors) this.report(`${field}: ${message}`);
   }
 
   /** Returns an empty object for an absent value. `known` lists the allowed field names. */
   fields(value: unknown, path: string, known: readonly string[]): Fields {
     if (value === undefined || value === null) return {};
     if (typeof value !== 'object' || Array.isArray(value)) {
-      this.refuse(typeInvalid(path || 'the configuration', value, 'must be an object'));
+      this.reject(typeInvalid(path || 'the configuration', value, 'must be an object'));
       return {};
     }
     for (const name in value) {
-      if (!known.includes(name)) this.say(`strict decoding error: unknown field "${child(path, name)}"`);
+      if (!known.includes(name)) this.report(`strict decoding error: unknown field "${child(path, name)}"`);
     }
     return value as Fields;
   }
@@ -57,7 +57,7 @@ export class FieldReader {
   #typed<T>(value: unknown, path: string, fallback: T, why: string, is: (value: unknown) => boolean): T {
     if (value === undefined || value === null) return fallback;
     if (is(value)) return value as T;
-    this.refuse(typeInvalid(path, value, why));
+    this.reject(typeInvalid(path, value, why));
     return fallback;
   }
 }

@@ -35,7 +35,7 @@ function beginsPlainText({ cursor }: NodeSource): boolean {
 
 function sequence(source: NodeSource, properties: Properties | undefined): YamlSequence {
   const line = properties?.line ?? source.cursor.line;
-  const node: YamlSequence = source.named({ kind: 'sequence', items: [], line }, properties);
+  const node: YamlSequence = source.registerAnchor({ kind: 'sequence', items: [], line }, properties);
   inBrackets(source, ']', () => {
     const [key, value] = entry(source);
     // `[a: b]` contains a mapping with one entry.
@@ -46,7 +46,7 @@ function sequence(source: NodeSource, properties: Properties | undefined): YamlS
 
 function mapping(source: NodeSource, properties: Properties | undefined): YamlMapping {
   const line = properties?.line ?? source.cursor.line;
-  const node: YamlMapping = source.named({ kind: 'mapping', entries: [], line }, properties);
+  const node: YamlMapping = source.registerAnchor({ kind: 'mapping', entries: [], line }, properties);
   inBrackets(source, '}', () => {
     const [key, value] = entry(source);
     node.entries.push([key, value ?? source.empty()]);
@@ -75,7 +75,7 @@ function inBrackets(source: NodeSource, end: string, read: () => void): void {
 }
 
 function takeEnd({ cursor }: NodeSource, end: string): boolean {
-  cursor.toToken();
+  cursor.skipToToken();
   return cursor.take(end);
 }
 
@@ -86,15 +86,15 @@ function entry(source: NodeSource): [key: YamlNode, value: YamlNode | undefined]
   const isExplicit = cursor.take('?');
   if (isExplicit) {
     cursor.mayBeKey = false;
-    cursor.toToken();
+    cursor.skipToToken();
   }
   const key = isExplicit && isAtEntryEnd(source) ? source.empty() : node(source);
-  cursor.toToken();
+  cursor.skipToToken();
   const isKey = isExplicit || cursor.endsKey(keyStart);
   if (cursor.char !== ':' || !isKey) return [key, isExplicit ? source.empty() : undefined];
   cursor.at++;
   cursor.mayBeKey = false;
-  cursor.toToken();
+  cursor.skipToToken();
   return [key, isAtEntryEnd(source) ? source.empty() : node(source)];
 }
 

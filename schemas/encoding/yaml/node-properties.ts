@@ -21,15 +21,15 @@ export function readProperties(cursor: Cursor): Properties | undefined {
   let properties: Properties | undefined;
   while ((cursor.char === '&' || cursor.char === '!') && (cursor.line === line || cursor.brackets > 0)) {
     const next = cursor.char === '&' ? { anchor: readName(cursor) } : { tag: readTag(cursor) };
-    properties = joined(cursor, properties, { line: cursor.line, ...next });
+    properties = mergeProperties(cursor, properties, { line: cursor.line, ...next });
     cursor.mayBeKey = false;
-    cursor.toToken();
+    cursor.skipToToken();
   }
   return properties;
 }
 
 /** Merges two sets of properties. A node can have only one anchor and one tag. */
-export function joined(
+export function mergeProperties(
   cursor: Cursor,
   first: Properties | undefined,
   second: Properties | undefined,

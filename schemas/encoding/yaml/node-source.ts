@@ -1,7 +1,7 @@
 /** The parser state: the cursor, and the anchors defined so far. */
 import { api } from '../../limits.js';
 import { Cursor } from './cursor.js';
-import { joined, type Properties } from './node-properties.js';
+import { mergeProperties, type Properties } from './node-properties.js';
 import type { YamlNode, YamlScalar } from './yaml-node.js';
 
 export class NodeSource {
@@ -14,7 +14,7 @@ export class NodeSource {
   }
 
   /** Registers the node's anchor, if it has one. */
-  named<N extends YamlNode>(node: N, properties: Properties | undefined): N {
+  registerAnchor<N extends YamlNode>(node: N, properties: Properties | undefined): N {
     if (properties?.anchor !== undefined) this.#anchors.set(properties.anchor, node);
     return node;
   }
@@ -22,16 +22,16 @@ export class NodeSource {
   /** `line` is where the scalar starts. */
   scalar(text: string, isPlain: boolean, line: number, properties: Properties | undefined): YamlScalar {
     const { tag } = properties ?? {};
-    return this.named({ kind: 'scalar', text, isPlain, tag, line: properties?.line ?? line }, properties);
+    return this.registerAnchor({ kind: 'scalar', text, isPlain, tag, line: properties?.line ?? line }, properties);
   }
 
   /** Applies the `outer` properties, from an earlier line, to a node. */
-  withMore(node: YamlNode, own: Properties | undefined, outer: Properties | undefined): YamlNode {
+  withOuterProperties(node: YamlNode, own: Properties | undefined, outer: Properties | undefined): YamlNode {
     if (!outer) return node;
     if (node.kind === 'alias') this.cursor.fail('did not find expected node content');
-    joined(this.cursor, outer, own);
+    mergeProperties(this.cursor, outer, own);
     if (node.kind === 'scalar') node.tag ??= outer.tag;
-    return this.named(node, outer);
+    return this.registerAnchor(node, outer);
   }
 
   /** Creates the node for an omitted value. */

@@ -38,18 +38,18 @@ export function parseYamlText(text: string, texts: ReadonlySet<string> = none, f
 
 function documentNode(source: NodeSource): YamlNode {
   const { cursor } = source;
-  cursor.toToken();
+  cursor.skipToToken();
   while (cursor.column === 0 && cursor.char === '%') {
     const version = cursor.match(DIRECTIVE)?.[1];
     if (version !== '1.1') cursor.fail(version ? 'found incompatible YAML document' : 'found unknown directive name');
-    cursor.toToken();
+    cursor.skipToToken();
   }
   if (cursor.isAtSeparator('---')) {
     cursor.at += 3;
     cursor.mayBeKey = false;
   }
   const node = blockNode(source, 'item');
-  cursor.toToken();
+  cursor.skipToToken();
   if (!cursor.isAtEnd) cursor.fail('did not find expected <document start>');
   return node;
 }

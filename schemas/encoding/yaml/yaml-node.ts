@@ -2,12 +2,12 @@
 
 export type YamlNode = YamlScalar | YamlSequence | YamlMapping | YamlAlias;
 
-interface Placed {
+interface Positioned {
   /** The 1-based line on which the node starts. */
   readonly line: number;
 }
 
-export interface YamlScalar extends Placed {
+export interface YamlScalar extends Positioned {
   readonly kind: 'scalar';
   readonly text: string;
   /** Unquoted, so it may resolve to a number, a boolean or null. */
@@ -16,17 +16,17 @@ export interface YamlScalar extends Placed {
   tag: string | undefined;
 }
 
-export interface YamlSequence extends Placed {
+export interface YamlSequence extends Positioned {
   readonly kind: 'sequence';
   readonly items: YamlNode[];
 }
 
-export interface YamlMapping extends Placed {
+export interface YamlMapping extends Positioned {
   readonly kind: 'mapping';
   readonly entries: [key: YamlNode, value: YamlNode][];
 }
 
-export interface YamlAlias extends Placed {
+export interface YamlAlias extends Positioned {
   readonly kind: 'alias';
   readonly name: string;
   readonly target: YamlNode;

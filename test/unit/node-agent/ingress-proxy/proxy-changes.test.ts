@@ -1,7 +1,7 @@
 import test from 'ava';
 import { compileTable } from '../../../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import { BackendNames } from '../../../../node-agent/ingress-proxy/haproxy/backend-names.js';
-import { withMovedEnds } from '../../../../node-agent/ingress-proxy/haproxy/moved-ends.js';
+import { withUpdatedEndpoints } from '../../../../node-agent/ingress-proxy/haproxy/endpoint-updates.js';
 import { runtimeChange } from '../../../../node-agent/ingress-proxy/haproxy/proxy-changes.js';
 import { textsOf } from '../../../../node-agent/ingress-proxy/haproxy/proxy-files.js';
 import type { RuntimeCommand } from '../../../../node-agent/ingress-proxy/haproxy/runtime-command.js';
@@ -125,11 +125,11 @@ test('pods that come and go leave all other parts as they were', (t) => {
   const [id] = Object.keys(table.pools);
   const files = compileTable(table, place);
   const next = { ...table, pools: { [id!]: tableFor({ pods: 2 }).pools[id!]! } };
-  const moved = withMovedEnds({ table, place, files }, next, place)!;
+  const moved = withUpdatedEndpoints({ table, place, files }, next, place)!;
   t.deepEqual(moved.files, compileTable(next, place));
   t.is(moved.files.maps, files.maps);
-  t.is(withMovedEnds({ table, place, files }, tableFor({}), place), undefined);
-  t.is(withMovedEnds({ table, place, files }, next, { ...place, addresses: ['127.0.0.2'] }), undefined);
+  t.is(withUpdatedEndpoints({ table, place, files }, tableFor({}), place), undefined);
+  t.is(withUpdatedEndpoints({ table, place, files }, next, { ...place, addresses: ['127.0.0.2'] }), undefined);
 });
 
 test('HAProxy tries new certificates, and not once more those that it shows', (t) => {

@@ -12,7 +12,7 @@ const APPLIED_FILE = 'applied';
 const NEXT_FOLDER = 'next';
 const ownFiles: readonly string[] = [APPLIED_FILE, NEXT_FOLDER, PIPE_FILE, 'haproxy.log', 'master.sock', 'worker.sock'];
 
-export class ProxyFolder {
+export class ProxyDirectory {
   /** The contents that this agent wrote to the active files. */
   #texts: ReadonlyMap<string, string> = new Map();
   #nextTexts: ReadonlyMap<string, string> = new Map();
@@ -71,7 +71,7 @@ export class ProxyFolder {
 }
 
 /** Computes a fingerprint of a set of files. Most files do not change, so their digests are cached. */
-export class Marks {
+export class Fingerprints {
   #known = new Map<string, { readonly text: string; readonly digest: string }>();
 
   of(texts: ReadonlyMap<string, string>): string {

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import type { UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
 
 /** Returns those of the addresses (`127.0.0.1:80`) that cannot be bound now. Each is bound briefly and released. */
-export async function takenPlaces(places: readonly string[]): Promise<UnavailableAddress[]> {
+export async function findUnavailableAddresses(places: readonly string[]): Promise<UnavailableAddress[]> {
   const tried = await Promise.all(places.map(async (place) => ({ place, code: await failureAt(place) })));
   return tried.flatMap(({ place, code }) => (code === undefined ? [] : [{ place, why: whyOf(place, code) }]));
 }

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { certificateEnds } from '../../../../node-agent/ingress-proxy/told-edge.js';
+import { certificateExpiries } from '../../../../node-agent/ingress-proxy/build-status.js';
 import type { ServerName, RoutingTable } from '../../../../networking/proxy/routing-table.js';
 import { tlsData } from '../../../harness/edge-parts.js';
 
@@ -23,7 +23,7 @@ test('a certificate is read once, however many hosts have it and however often s
   const end = atMs / 1_000 + 3_600;
   for (let i = 0; i < 2; i++)
     t.deepEqual(
-      [...certificateEnds(table)],
+      [...certificateExpiries(table)],
       names.map(({ name }) => [name, end]),
     );
   t.is(reads, 1);

@@ -9,9 +9,9 @@ import type {
 } from '../../networking/proxy/ingress-proxy-status.js';
 import { namesIn } from '../../networking/proxy/read-certificate.js';
 import { formatTime } from '../../schemas/meta/time.js';
-import { placesOf } from './haproxy/compile-table.js';
+import { listenAddressesOf } from './haproxy/compile-table.js';
 
-interface EdgeState {
+interface ProxyState {
   readonly node: string;
   readonly addresses: readonly string[];
   readonly ports?: Readonly<Record<number, number>> | undefined;
@@ -22,12 +22,15 @@ interface EdgeState {
   readonly changedMs: number | undefined;
 }
 
-export function toldEdge({ listeners, pools, certificates }: RoutingTable, state: EdgeState): IngressProxyStatus {
+export function buildIngressProxyStatus(
+  { listeners, pools, certificates }: RoutingTable,
+  state: ProxyState,
+): IngressProxyStatus {
   const { node, taken, notes, refused, problem, changedMs } = state;
   const isOpen = (place: string) => !taken.some((one) => one.place === place);
   return {
     node,
-    places: Object.fromEntries(listeners.map((one) => [one.id, placesOf(one, state).filter(isOpen)])),
+    places: Object.fromEntries(listeners.map((one) => [one.id, listenAddressesOf(one, state).filter(isOpen)])),
     taken,
     notes,
     refused,
@@ -36,7 +39,7 @@ export function toldEdge({ listeners, pools, certificates }: RoutingTable, state
     listeners: withoutPasswords(listeners),
     pools,
     certificates: Object.fromEntries(
-      Object.entries(certificates).map(([id, { chain }]) => [id, toldCertificate(chain)]),
+      Object.entries(certificates).map(([id, { chain }]) => [id, summarizeCertificate(chain)]),
     ),
   };
 }
@@ -46,7 +49,7 @@ const withoutPasswords = (listeners: RoutingTable['listeners']): RoutingTable['l
   JSON.parse(JSON.stringify(listeners, (key, value: unknown) => (key === 'hash' ? '' : value)));
 
 /** The expiry of each host's certificate, in Unix seconds. */
-export function certificateEnds({ listeners, certificates }: RoutingTable): ReadonlyMap<string, number> {
+export function certificateExpiries({ listeners, certificates }: RoutingTable): ReadonlyMap<string, number> {
   const names = listeners.flatMap(({ serves }) => (serves.protocol === 'TLS' ? serves.names : []));
   return new Map(
     names.flatMap(({ name, certificates: [id] = [] }) => {
@@ -65,7 +68,7 @@ function endOf(certificate: ProxyCertificate): number {
   return end;
 }
 
-function toldCertificate(chain: string): CertificateSummary {
+function summarizeCertificate(chain: string): CertificateSummary {
   const certificate = new X509Certificate(chain);
   const { issuer, validToDate } = certificate;
   return {

@@ -13,17 +13,17 @@ import type {
   WeightedTarget,
 } from '../../../networking/proxy/routing-table.js';
 import type { BackendNames } from './backend-names.js';
-import type { EdgePlace } from './compile-table.js';
-import { hexOf, isName, quoted, refusal } from './config-text.js';
+import type { ProxyNodeContext } from './compile-table.js';
+import { hexOf, isName, quoted, errorResponseRule } from './config-text.js';
 import { splitOf } from './drawn-backends.js';
 import { externalAuthBackend } from './external-auth-backend.js';
 import { filterLines } from './filter-lines.js';
 import { SUBREQUEST_SOCKET } from './forward-auth-lines.js';
 import { headerLines } from './header-lines.js';
-import { innerPlace } from './passed-bytes.js';
+import { innerSocketAddress } from './tcp-frontends.js';
 import type { ProxyBackend, ProxyServer } from './proxy-files.js';
-import type { RuleWay } from './request-rules.js';
-import { authoritiesFile, serversOf } from './pool-servers.js';
+import type { RuleRoute } from './request-rules.js';
+import { caFile, serversOf } from './pool-servers.js';
 import { redirectLines } from './rewrite-lines.js';
 import { SharedParts } from './shared-parts.js';
 
@@ -48,7 +48,7 @@ const [SERVER_TIMEOUT_MS, TUNNEL_TIMEOUT_MS] = [60_000, 3_600_000];
 
 const NO_TARGET: DirectResponse = { status: 500, reason: 'no-target' };
 
-export class BackendBook {
+export class BackendRegistry {
   private readonly backends = new Map<string, ProxyBackend>();
   readonly shared = new SharedParts();
   /** CA certificates in PEM, by file name. */
@@ -58,7 +58,7 @@ export class BackendBook {
     private readonly pools: RoutingTable['pools'],
     private readonly portOf: (port: number) => number,
     private readonly names: BackendNames,
-    private readonly place: Pick<EdgePlace, 'ownCertificate' | 'nameservers'>,
+    private readonly place: Pick<ProxyNodeContext, 'ownCertificate' | 'nameservers'>,
   ) {}
 
   /** Returns all backends, including the spare ones. Call it after all rules have been added. */
@@ -72,7 +72,7 @@ export class BackendBook {
     return new Map([...this.backends, ...spare]);
   }
 
-  wayOf(source: ActionSource, action: ProxyAction): Pick<RuleWay, 'backend' | 'split'> {
+  wayOf(source: ActionSource, action: ProxyAction): Pick<RuleRoute, 'backend' | 'split'> {
     if (action.kind === 'answer') return { backend: this.#filteredAnswer(source, 'answer', action) };
     if (action.kind === 'redirect') {
       const lines = redirectLines(source.path, action, this.portOf);
@@ -87,7 +87,7 @@ export class BackendBook {
   }
 
   /** Routes raw TCP connections. A target without a pool gets a backend without servers. */
-  tcp(targets: readonly WeightedTarget[]): Pick<RuleWay, 'backend' | 'split'> {
+  tcp(targets: readonly WeightedTarget[]): Pick<RuleRoute, 'backend' | 'split'> {
     return (
       waysOf(
         targets.filter(({ weight }) => weight > 0),
@@ -156,9 +156,9 @@ export class BackendBook {
 
   /** Each authentication server has a frontend on an abstract socket, to which the Lua script connects. */
   #authSocket(server: AuthServer): string {
-    if (server.kind === 'local') return innerPlace(SUBREQUEST_SOCKET, this.place.ownCertificate);
+    if (server.kind === 'local') return innerSocketAddress(SUBREQUEST_SOCKET, this.place.ownCertificate);
     const name = `auth:${hash('sha256', JSON.stringify(server)).slice(0, 16)}`;
-    const socket = innerPlace(name.replace(':', '-'), this.place.ownCertificate);
+    const socket = innerSocketAddress(name.replace(':', '-'), this.place.ownCertificate);
     const { lines, ...backend } =
       server.kind === 'external'
         ? externalAuthBackend(this.shared, server, this.place.nameservers ?? [])
@@ -176,7 +176,7 @@ export class BackendBook {
 
   #backendOf(id: string, pool: BackendPool): ProxyBackend {
     const { timeouts = {}, affinity, trust } = pool;
-    if (trust?.authorities) this.authorities.set(authoritiesFile(id), trust.authorities);
+    if (trust?.authorities) this.authorities.set(caFile(id), trust.authorities);
     return {
       pool: id,
       lines: [
@@ -195,7 +195,7 @@ export class BackendBook {
 function waysOf(
   targets: readonly WeightedTarget[],
   backendOf: (target: WeightedTarget, index: number) => string,
-): Pick<RuleWay, 'backend' | 'split'> | undefined {
+): Pick<RuleRoute, 'backend' | 'split'> | undefined {
   const backends = targets.map(backendOf);
   if (backends.length < 2) return backends[0] === undefined ? undefined : { backend: backends[0] };
   const weights = targets.map(({ weight }) => weight);
@@ -203,7 +203,7 @@ function waysOf(
 }
 
 const answerLine = (status: DirectResponse['status'], reason: string): string =>
-  refusal(status, reason, reason === 'closed' ? CLOSED_MESSAGE : MESSAGES[status]);
+  errorResponseRule(status, reason, reason === 'closed' ? CLOSED_MESSAGE : MESSAGES[status]);
 
 /** HAProxy has one idle timeout for both directions, so the send timeout counts only without a read timeout. */
 function timeoutLines({ connectMs, readMs, sendMs, requestMs }: PoolTimeouts): string[] {

@@ -4,10 +4,10 @@
  */
 import { createHash } from 'node:crypto';
 import type { ServerName, WeightedTarget, TlsService } from '../../../networking/proxy/routing-table.js';
-import type { BackendBook } from './backend-book.js';
+import type { BackendRegistry } from './backend-registry.js';
 import { drawLines, type Split } from './drawn-backends.js';
 
-export interface PassedBytes {
+export interface TcpFrontend {
   readonly lines: readonly string[];
   readonly maps: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }
@@ -19,7 +19,7 @@ const HELLO = '5s';
  * The abstract socket of an inner frontend. Abstract socket names are shared by the whole machine, so they include a
  * hash that identifies this proxy.
  */
-export const innerPlace = (listener: string, ownCertificate: string): string =>
+export const innerSocketAddress = (listener: string, ownCertificate: string): string =>
   `abns@troupe-${createHash('sha256').update(ownCertificate).digest('hex').slice(0, 16)}-${listener}`;
 
 /** Whether HAProxy must read the server name to decide how to handle a connection. */
@@ -32,7 +32,7 @@ export const hasRequests = ({ names, otherNames }: TlsService): boolean =>
 const isEnded = ({ mode }: ServerName): boolean => mode === 'tcp';
 
 /** The names for which TLS is terminated and the decrypted bytes are forwarded. */
-export const endedNames = ({ names }: TlsService): readonly ServerName[] => names.filter(isEnded);
+export const terminatedNames = ({ names }: TlsService): readonly ServerName[] => names.filter(isEnded);
 
 /**
  * The outer frontend of a TLS listener. Connections that are not passed through go to an inner frontend, with the
@@ -43,13 +43,13 @@ export function passedTls(
   serves: TlsService,
   places: readonly string[],
   ownCertificate: string,
-  book: BackendBook,
-): PassedBytes {
+  book: BackendRegistry,
+): TcpFrontend {
   const ways = new DrawnWays(book);
-  const inner = (name: string) => book.inner(name, innerPlace(name, ownCertificate));
+  const inner = (name: string) => book.inner(name, innerSocketAddress(name, ownCertificate));
   const wayOf = (name: ServerName) => {
     if (name.mode === 'passthrough') return ways.nameOf(name.targets ?? []);
-    return inner(isEnded(name) ? endedId(listener) : listener);
+    return inner(isEnded(name) ? terminatedId(listener) : listener);
   };
   const isHello = '{ req.ssl_hello_type 1 }';
   const found = waysByName(`${listener}.passed`, serves.names, wayOf, 'req.ssl_sni', isHello);
@@ -68,23 +68,23 @@ export function passedTls(
   };
 }
 
-export const endedId = (listener: string): string => `${listener}.ended`;
+export const terminatedId = (listener: string): string => `${listener}.ended`;
 
 /** The frontend that terminates TLS and forwards the decrypted bytes. */
-export function endedTls(
+export function terminatedTls(
   listener: string,
   names: readonly ServerName[],
   ownCertificate: string,
-  book: BackendBook,
-): PassedBytes {
-  const id = endedId(listener);
+  book: BackendRegistry,
+): TcpFrontend {
+  const id = terminatedId(listener);
   const ways = new DrawnWays(book);
   const isReady = '{ always_true }';
   const found = waysByName(id, names, ({ targets = [] }) => ways.nameOf(targets), 'ssl_fc_sni', isReady);
   return {
     lines: [
       `frontend ${id} from tcp`,
-      `  bind ${innerPlace(id, ownCertificate)} accept-proxy ssl crt-list ${id}.list`,
+      `  bind ${innerSocketAddress(id, ownCertificate)} accept-proxy ssl crt-list ${id}.list`,
       ...found.lines,
       ...ways.lines(isReady),
       '  use_backend %[var(txn.backend)] if { var(txn.backend) -m found }',
@@ -101,7 +101,7 @@ function waysByName(
   wayOf: (name: ServerName) => string,
   sni: string,
   isReady: string,
-): PassedBytes {
+): TcpFrontend {
   const file = (name: string) => `${id}-${name}.map`;
   const [exact, one, below] = Array.from({ length: 3 }, () => new Map<string, string>());
   for (const name of names.toSorted((a, b) => b.name.length - a.name.length)) {
@@ -132,7 +132,7 @@ export function passedTcp(
   listener: string,
   targets: readonly WeightedTarget[],
   places: readonly string[],
-  book: BackendBook,
+  book: BackendRegistry,
 ): string[] {
   const ways = new DrawnWays(book);
   const way = ways.nameOf(targets);
@@ -149,7 +149,7 @@ export function passedTcp(
 class DrawnWays {
   readonly #splits = new Map<string, Split>();
 
-  constructor(private readonly book: BackendBook) {}
+  constructor(private readonly book: BackendRegistry) {}
 
   nameOf(targets: readonly WeightedTarget[]): string {
     const { backend, split } = this.book.tcp(targets);

@@ -8,10 +8,10 @@ import { Haproxy } from './haproxy.js';
 import { NEWEST } from './map-changes.js';
 import { type RuntimeChange, runtimeChange } from './proxy-changes.js';
 import { CONFIG_FILE, type ProxyFiles, textsOf } from './proxy-files.js';
-import { Marks, ProxyFolder } from './proxy-folder.js';
+import { Fingerprints, ProxyDirectory } from './proxy-directory.js';
 import { trialTexts } from './trial-texts.js';
 
-export interface EdgeProxyParts {
+export interface HaproxyUpdaterDependencies {
   readonly program: string;
   readonly folder: string;
   readonly clock: Clock;
@@ -32,17 +32,17 @@ const isTaken = (answer: string): boolean =>
     ? answer.includes('Success!')
     : /^New |already exists|^Transaction|deleted/im.test(answer));
 
-export class EdgeProxy {
-  readonly #folder: ProxyFolder;
+export class HaproxyUpdater {
+  readonly #folder: ProxyDirectory;
   readonly #haproxy: Haproxy;
-  readonly #marks = new Marks();
+  readonly #marks = new Fingerprints();
   /** What HAProxy is serving; undefined if that is unknown. */
   #running: ProxyFiles | undefined;
   readonly #gone = new Set<string>();
   #deletion: Timer | undefined;
 
-  constructor(private readonly parts: EdgeProxyParts) {
-    this.#folder = new ProxyFolder(parts.folder);
+  constructor(private readonly parts: HaproxyUpdaterDependencies) {
+    this.#folder = new ProxyDirectory(parts.folder);
     this.#haproxy = new Haproxy(parts.program, parts.folder, parts.clock);
   }
 

@@ -22,16 +22,16 @@ import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-f
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
 import { servedNames } from '../../networking/proxy/served-names.js';
 import { SlicesByService } from '../../networking/services/slices-by-service.js';
-import { NO_SUCH_ADDRESS, takenPlaces } from './free-places.js';
-import { type EdgePlace, placesOf, podPlacesOf } from './haproxy/compile-table.js';
-import { EdgeDriver } from './haproxy/edge-driver.js';
-import type { EdgeAgent, EdgeParts } from './late-edge.js';
-import { HeardGateways } from './heard-gateways.js';
+import { NO_SUCH_ADDRESS, findUnavailableAddresses } from './unavailable-addresses.js';
+import { type ProxyNodeContext, listenAddressesOf, podListenAddressesOf } from './haproxy/compile-table.js';
+import { HaproxyDriver } from './haproxy/haproxy-driver.js';
+import type { IngressProxyAgent, IngressProxyDependencies } from './lazy-ingress-proxy.js';
+import { GatewaySubscriptions } from './gateway-subscriptions.js';
 import { RequestLog } from './requests/request-log.js';
 import { requestMetrics } from './requests/request-metrics.js';
 import { ownCertificate, ownUser } from './own-identity.js';
 import { ReadConfig } from './read-config.js';
-import { certificateEnds, toldEdge } from './told-edge.js';
+import { certificateExpiries, buildIngressProxyStatus } from './build-status.js';
 
 /** The debounce delay. A rollout changes several objects at once. */
 const COLLECT_MS = 20;
@@ -40,14 +40,14 @@ const CHECK_MS = 5_000;
 const PORTS = { http: 80, https: 443 } as const;
 const EMPTY: RoutingTable = { listeners: [], pools: {}, certificates: {} };
 
-export class EdgeFollower {
+export class IngressProxyReconciler {
   readonly #feeds;
   readonly #slicesOf: SlicesByService;
   readonly #secrets: ReadConfig<Secret, ParsedSecret>;
   readonly #authorities: ReadConfig<ConfigMap, ParsedCaBundle>;
-  readonly #gateways: HeardGateways;
+  readonly #gateways: GatewaySubscriptions;
   readonly requests: RequestLog;
-  #driver: EdgeDriver | undefined;
+  #driver: HaproxyDriver | undefined;
   #plan: RoutingPlan | undefined;
   /** Something other than endpoints may have changed since the plan was made. */
   #isPlanOld = true;
@@ -71,8 +71,8 @@ export class EdgeFollower {
 
   /** `say` publishes the state of the node's ingress proxy. */
   constructor(
-    private readonly parts: EdgeParts,
-    private readonly agent: EdgeAgent,
+    private readonly parts: IngressProxyDependencies,
+    private readonly agent: IngressProxyAgent,
     private readonly say: (edge: NodeIngressProxy | undefined) => void,
   ) {
     const { feeds, edgeSecrets, edgeAuthorities } = agent;
@@ -89,7 +89,7 @@ export class EdgeFollower {
     this.requests = new RequestLog(parts.folder, parts.requestLog);
     this.#secrets = new ReadConfig(edgeSecrets, ({ data }) => parseSecret(data));
     this.#authorities = new ReadConfig(edgeAuthorities, ({ data }) => readCaBundle(data));
-    this.#gateways = new HeardGateways(feeds, () => this.#replan());
+    this.#gateways = new GatewaySubscriptions(feeds, () => this.#replan());
     for (const feed of Object.values(ofPlan)) feed.onChange(() => this.#replan());
     ends.onChange((keys) => {
       for (const key of keys) for (const service of this.#slicesOf.update(key)) this.#moved.add(service);
@@ -112,7 +112,7 @@ export class EdgeFollower {
   }
 
   /** The address at which pods reach a hostname that the proxy serves; undefined for other names. */
-  placeFor(name: string): string | undefined {
+  addressFor(name: string): string | undefined {
     return this.#isNamed(name) ? this.#podsAddress : undefined;
   }
 
@@ -124,8 +124,8 @@ export class EdgeFollower {
     return this.#problem === undefined && (this.#changedMs === undefined || routesNewClientsTo(this.#table, address));
   }
 
-  told(): IngressProxyStatus {
-    return toldEdge(this.#table, {
+  getStatus(): IngressProxyStatus {
+    return buildIngressProxyStatus(this.#table, {
       ...this.parts,
       taken: this.#taken,
       notes: this.#plan?.notes ?? [],
@@ -136,7 +136,7 @@ export class EdgeFollower {
   }
 
   metrics(): string {
-    return requestMetrics(this.#table, this.requests.counts, certificateEnds(this.#table));
+    return requestMetrics(this.#table, this.requests.counts, certificateExpiries(this.#table));
   }
 
   /** Stops reconciling. HAProxy keeps running. */
@@ -234,37 +234,41 @@ export class EdgeFollower {
 
   async #serve(table: RoutingTable): Promise<void> {
     if (table.listeners.length === 0 && !this.#driver) {
-      const { removeEdge } = await import('./remove-edge.js');
-      return removeEdge(this.parts.folder);
+      const { removeIngressProxy } = await import('./remove-ingress-proxy.js');
+      return removeIngressProxy(this.parts.folder);
     }
     this.#driver ??= await this.#opened();
     const place = await this.#placeOf(table, this.#driver);
-    const isOpen = table.listeners.some((listener) => placesOf(listener, place).some((one) => !place.taken.has(one)));
+    const isOpen = table.listeners.some((listener) =>
+      listenAddressesOf(listener, place).some((one) => !place.taken.has(one)),
+    );
     if (!isOpen) return this.#driver.end();
     this.#refused = (await this.#driver.serve(table, place)).refused;
     this.requests.read();
   }
 
-  async #opened(): Promise<EdgeDriver> {
+  async #opened(): Promise<HaproxyDriver> {
     const program = await this.parts.program();
     if ('why' in program) throw new Error(program.why);
-    return new EdgeDriver({ ...this.parts, program: program.path });
+    return new HaproxyDriver({ ...this.parts, program: program.path });
   }
 
   /** An address that another process uses is skipped, and tried again later. */
   async #placeOf(
     table: RoutingTable,
-    driver: EdgeDriver,
-  ): Promise<EdgePlace & { readonly taken: ReadonlySet<string> }> {
+    driver: HaproxyDriver,
+  ): Promise<ProxyNodeContext & { readonly taken: ReadonlySet<string> }> {
     const { folder, addresses, ports, clock, makeCertificate } = this.parts;
     const podsAddress = this.#podsAddress;
     const own = await driver.places();
     const isFree = (place: string) => !own.has(place);
-    const taken = await takenPlaces(
-      table.listeners.flatMap((listener) => placesOf(listener, this.parts)).filter(isFree),
+    const taken = await findUnavailableAddresses(
+      table.listeners.flatMap((listener) => listenAddressesOf(listener, this.parts)).filter(isFree),
     );
-    const forPods = table.listeners.flatMap((listener) => podPlacesOf(listener, { addresses, ports, podsAddress }));
-    const takenFromPods = await takenPlaces(forPods.filter(isFree)); // These do not affect external clients.
+    const forPods = table.listeners.flatMap((listener) =>
+      podListenAddressesOf(listener, { addresses, ports, podsAddress }),
+    );
+    const takenFromPods = await findUnavailableAddresses(forPods.filter(isFree)); // These do not affect external clients.
     const before = new Set(this.#withheld(table, this.#taken).map(({ place }) => place));
     for (const { place, why } of this.#withheld(table, taken))
       if (!before.has(place))
@@ -285,7 +289,7 @@ export class EdgeFollower {
   /** A load balancer address is on one node at a time, so its absence on this node is not a problem. */
   #withheld({ listeners }: RoutingTable, taken: readonly UnavailableAddress[]): UnavailableListener[] {
     return listeners.flatMap((listener) => {
-      const places = placesOf(listener, this.parts);
+      const places = listenAddressesOf(listener, this.parts);
       const isElsewhere = (why: string) => listener.address !== undefined && why === NO_SUCH_ADDRESS;
       const own = taken.filter(({ place, why }) => places.includes(place) && !isElsewhere(why));
       return own.map((one) => ({ ...one, listener: listener.id }));
@@ -303,7 +307,7 @@ export class EdgeFollower {
 
   /** Ports other than 80 and 443 belong to individual Gateways. */
   #isForWeb(place: string): boolean {
-    return Object.values(PORTS).some((port) => placesOf({ port }, this.parts).includes(place));
+    return Object.values(PORTS).some((port) => listenAddressesOf({ port }, this.parts).includes(place));
   }
 
   #checkLater(): void {

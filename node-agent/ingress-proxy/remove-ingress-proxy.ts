@@ -7,7 +7,7 @@ import { Haproxy } from './haproxy/haproxy.js';
 const AWAKE_MS = 1_000;
 
 /** Also deletes HAProxy's files. Idempotent. */
-export async function removeEdge(folder: string): Promise<void> {
+export async function removeIngressProxy(folder: string): Promise<void> {
   if (!existsSync(folder)) return;
   const haproxy = new Haproxy('', folder, new SystemClock());
   const awake = setInterval(() => {}, AWAKE_MS);

@@ -19,7 +19,7 @@ import {
 import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
 
-export class HeardGateways {
+export class GatewaySubscriptions {
   readonly #classes;
   readonly #gateways;
   readonly #sets;

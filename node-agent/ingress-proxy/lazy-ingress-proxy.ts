@@ -11,12 +11,12 @@ import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-fe
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { HeardFeeds } from '../feeds/heard-feeds.js';
-import type { EdgeFollower } from './edge-follower.js';
+import type { IngressProxyReconciler } from './ingress-proxy-reconciler.js';
 import type { ProxySettings } from './haproxy/proxy-settings.js';
-import type { LogPlace } from './requests/request-log.js';
+import type { LogDestination } from './requests/request-log.js';
 import type { ConfigSource } from './read-config.js';
 
-export interface EdgeParts {
+export interface IngressProxyDependencies {
   readonly node: string;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -32,13 +32,13 @@ export interface EdgeParts {
   /** Returns HAProxy's path, or why it is unavailable. May prompt on the terminal to install it. */
   readonly program: () => Promise<{ readonly path: string } | { readonly why: string }>;
   /** The access log. */
-  readonly requestLog: LogPlace;
+  readonly requestLog: LogDestination;
   /** Creates the fallback certificate and its key, in PEM. */
   readonly makeCertificate: () => Promise<string>;
 }
 
 /** What the ingress proxy needs from the node agent. */
-export interface EdgeAgent {
+export interface IngressProxyAgent {
   readonly feeds: HeardFeeds;
   readonly edgeSecrets: ConfigSource<Secret>;
   readonly edgeAuthorities: ConfigSource<ConfigMap>;
@@ -46,24 +46,24 @@ export interface EdgeAgent {
   statusChanged(): void;
 }
 
-export class LateEdge {
-  #follower: Promise<EdgeFollower> | undefined;
-  #opened: EdgeFollower | undefined;
+export class LazyIngressProxy {
+  #follower: Promise<IngressProxyReconciler> | undefined;
+  #opened: IngressProxyReconciler | undefined;
   #podsAddress: string | undefined;
   #said: IngressProxyCondition | undefined;
 
   /** `isLeft` is true if HAProxy may still be running from an earlier start. */
   constructor(
-    private readonly parts: EdgeParts,
+    private readonly parts: IngressProxyDependencies,
     private readonly isLeft: boolean,
   ) {}
 
   /** `isOff` disables the proxy, whatever objects exist. */
-  follow(agent: EdgeAgent, isOff = false): void {
+  follow(agent: IngressProxyAgent, isOff = false): void {
     if (isOff) {
       if (this.isLeft)
-        import('./remove-edge.js')
-          .then(({ removeEdge }) => removeEdge(this.parts.folder))
+        import('./remove-ingress-proxy.js')
+          .then(({ removeIngressProxy }) => removeIngressProxy(this.parts.folder))
           .catch((error: Error) =>
             this.parts.logger.warn({ error: error.message }, 'failed to stop HAProxy; it may still be serving'),
           );
@@ -88,7 +88,7 @@ export class LateEdge {
   }
 
   /** The address at which pods reach a hostname that is served here; undefined for other names. */
-  readonly placeFor = (name: string): string | undefined => this.#opened?.placeFor(name);
+  readonly placeFor = (name: string): string | undefined => this.#opened?.addressFor(name);
 
   /** Whether the proxy may still send new clients to this address as a regular endpoint. */
   readonly countsOn = (address: string): boolean => this.#opened?.countsOn(address) ?? this.#follower !== undefined;
@@ -99,7 +99,7 @@ export class LateEdge {
   }
 
   /** Undefined until the proxy has started. */
-  readonly told = async (): Promise<IngressProxyStatus | undefined> => (await this.#follower)?.told();
+  readonly told = async (): Promise<IngressProxyStatus | undefined> => (await this.#follower)?.getStatus();
 
   /** Prometheus metrics; empty until the proxy has started. */
   readonly metrics = (): string => this.#opened?.metrics() ?? '';
@@ -113,8 +113,8 @@ export class LateEdge {
     await (await this.#follower)?.stop();
   }
 
-  async #open(agent: EdgeAgent): Promise<EdgeFollower> {
-    const { EdgeFollower: Follower } = await import('./edge-follower.js');
+  async #open(agent: IngressProxyAgent): Promise<IngressProxyReconciler> {
+    const { IngressProxyReconciler: Follower } = await import('./ingress-proxy-reconciler.js');
     const follower = new Follower(this.parts, agent, (edge) => this.#say(edge, agent));
     if (this.#podsAddress) follower.openToPods(this.#podsAddress);
     this.#opened = follower;
@@ -122,7 +122,7 @@ export class LateEdge {
     return follower;
   }
 
-  #say(edge: NodeIngressProxy | undefined, agent: EdgeAgent): void {
+  #say(edge: NodeIngressProxy | undefined, agent: IngressProxyAgent): void {
     const said = edge && toIngressProxyCondition(edge);
     if (said?.message === this.#said?.message) return;
     this.#said = said;

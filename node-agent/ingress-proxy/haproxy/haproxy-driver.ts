@@ -1,10 +1,10 @@
 /** Serves routing tables with HAProxy. A part of the table that HAProxy rejects is omitted, and the rest is served. */
 import type { RoutingTable } from '../../../networking/proxy/routing-table.js';
 import { BackendNames } from './backend-names.js';
-import { compileTable, type EdgePlace } from './compile-table.js';
-import { type Applied, EdgeProxy, type EdgeProxyParts } from './edge-proxy.js';
+import { compileTable, type ProxyNodeContext } from './compile-table.js';
+import { type Applied, HaproxyUpdater, type HaproxyUpdaterDependencies } from './haproxy-updater.js';
 import { ProxyRefusedError } from './haproxy.js';
-import { type MadeFiles, withMovedEnds } from './moved-ends.js';
+import { type CompiledTable, withUpdatedEndpoints } from './endpoint-updates.js';
 import { CONFIG_FILE, textsOf } from './proxy-files.js';
 import { RefusedParts } from './refused-parts.js';
 import { soundTable } from './sound-table.js';
@@ -21,23 +21,23 @@ export interface Served {
  */
 const CHECKS_MAX = 50;
 
-export class EdgeDriver {
-  readonly #proxy: EdgeProxy;
+export class HaproxyDriver {
+  readonly #proxy: HaproxyUpdater;
   readonly #refused = new RefusedParts();
   #names: BackendNames;
   /** What HAProxy is serving; undefined if that is unknown. */
-  #served: (MadeFiles & Pick<Served, 'refused'>) | undefined;
+  #served: (CompiledTable & Pick<Served, 'refused'>) | undefined;
 
-  constructor(parts: EdgeProxyParts) {
-    this.#proxy = new EdgeProxy(parts);
+  constructor(parts: HaproxyUpdaterDependencies) {
+    this.#proxy = new HaproxyUpdater(parts);
     this.#names = BackendNames.in(this.#proxy.config ?? '');
   }
 
   /** Rejects with ProxyRefusedError, in which case the previous configuration keeps running. */
-  async serve(table: RoutingTable, place: EdgePlace): Promise<Served> {
+  async serve(table: RoutingTable, place: ProxyNodeContext): Promise<Served> {
     const served = this.#served;
     this.#served = undefined;
-    const moved = served && withMovedEnds(served, table, place);
+    const moved = served && withUpdatedEndpoints(served, table, place);
     if (!served || !moved) return this.#serveAnew(table, place);
     const { refused } = served;
     const applied = await this.#proxy.apply(moved.files);
@@ -45,7 +45,7 @@ export class EdgeDriver {
     return { applied, refused };
   }
 
-  async #serveAnew(table: RoutingTable, place: EdgePlace): Promise<Served> {
+  async #serveAnew(table: RoutingTable, place: ProxyNodeContext): Promise<Served> {
     const { table: sound, refused: unsound } = soundTable(table);
     this.#refused.forgetChanged(sound);
     for (let checks = 1; ; checks++) {

@@ -1,20 +1,24 @@
 /** Endpoints change far more often than rules. If only endpoints changed, the other generated files are reused. */
 import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
 import type { RoutingTable } from '../../../networking/proxy/routing-table.js';
-import type { EdgePlace } from './compile-table.js';
+import type { ProxyNodeContext } from './compile-table.js';
 import { serversOf } from './pool-servers.js';
 import type { ProxyFiles } from './proxy-files.js';
 import { isSoundPool } from './sound-table.js';
 
 /** A routing table with the files compiled from it. */
-export interface MadeFiles {
+export interface CompiledTable {
   readonly table: RoutingTable;
-  readonly place: EdgePlace;
+  readonly place: ProxyNodeContext;
   readonly files: ProxyFiles;
 }
 
 /** Returns undefined if more than endpoints changed. Listeners and certificates are compared by identity. */
-export function withMovedEnds(made: MadeFiles, table: RoutingTable, place: EdgePlace): MadeFiles | undefined {
+export function withUpdatedEndpoints(
+  made: CompiledTable,
+  table: RoutingTable,
+  place: ProxyNodeContext,
+): CompiledTable | undefined {
   const { table: before, files } = made;
   if (before.listeners !== table.listeners || before.certificates !== table.certificates) return undefined;
   if (textOf(made.place) !== textOf(place)) return undefined;
@@ -24,7 +28,8 @@ export function withMovedEnds(made: MadeFiles, table: RoutingTable, place: EdgeP
   for (const id of ids) {
     const [one, next] = [before.pools[id], table.pools[id]!];
     if (one === next) continue;
-    if (!one || !isSameButEnds(one, next) || !isSoundPool([id, one]) || !isSoundPool([id, next])) return undefined;
+    if (!one || !differsOnlyInEndpoints(one, next) || !isSoundPool([id, one]) || !isSoundPool([id, next]))
+      return undefined;
     moved.set(id, next);
   }
   const backends = Array.from(files.backends, ([name, backend]) => {
@@ -34,7 +39,7 @@ export function withMovedEnds(made: MadeFiles, table: RoutingTable, place: EdgeP
   return { table, place, files: { ...files, backends: new Map(backends) } };
 }
 
-const textOf = (place: EdgePlace): string => JSON.stringify({ ...place, taken: [...(place.taken ?? [])] });
+const textOf = (place: ProxyNodeContext): string => JSON.stringify({ ...place, taken: [...(place.taken ?? [])] });
 
-const isSameButEnds = (one: BackendPool, next: BackendPool): boolean =>
+const differsOnlyInEndpoints = (one: BackendPool, next: BackendPool): boolean =>
   JSON.stringify({ ...one, ends: [] }) === JSON.stringify({ ...next, ends: [] });
