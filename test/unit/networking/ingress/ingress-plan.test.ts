@@ -78,7 +78,7 @@ test('what is wrong with a backend is a 503 and an event, and the rest of the In
     'shop/a ServiceNotFound: Service shop/gone was not found',
     'shop/a ServicePortNotFound: Service shop/web has no TCP port 3000',
     'shop/a UnservedBackend: Service shop/away is of type ExternalName, which is not supported as a backend',
-    'shop/a UnservedBackend: nothing serves Bucket b here',
+    'shop/a UnservedBackend: resource backend Bucket b is not supported; use a Service',
   ]);
 });
 
@@ -226,8 +226,8 @@ test('who shows a certificate that is for another host hears of it', (t) => {
     secrets: { 'shop/wide': tlsData('*.wide.example') },
   };
   t.deepEqual(messagesOf(world), [
-    'shop/a CertificateForOthers: the certificate in Secret shop/wide is for *.wide.example, not for x.y.wide.example',
-    'shop/a CertificateForOthers: the certificate in Secret shop/wide is for *.wide.example, not for a.example',
+    'shop/a CertificateForOthers: the certificate in Secret shop/wide is valid for *.wide.example, not for x.y.wide.example',
+    'shop/a CertificateForOthers: the certificate in Secret shop/wide is valid for *.wide.example, not for a.example',
   ]);
 });
 

@@ -65,15 +65,15 @@ const nodes = [
 test('it is served on every node where its ports are free, and the reason for the others is told', (t) => {
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [], undefined), {
     addresses: ['192.0.2.1', '192.0.2.2'],
-    hurdles: [],
+    obstacles: [],
   });
   t.deepEqual(planBalancer(wanting(['80/TCP', '22/TCP']), nodes, [], undefined), {
     addresses: ['192.0.2.1'],
-    hurdles: ['a process on node b is already listening on port 22/TCP'],
+    obstacles: ['a process on node b is already listening on port 22/TCP'],
   });
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [wanting(['80/TCP'], ['192.0.2.1'])], undefined), {
     addresses: ['192.0.2.2'],
-    hurdles: ['port 80/TCP of the nodes is already used by Service b/other'],
+    obstacles: ['port 80/TCP of the nodes is already used by Service b/other'],
   });
   t.deepEqual(planBalancer(wanting(['80/UDP']), nodes, [wanting(['80/TCP'], ['192.0.2.1'])], undefined).obstacles, []);
 });
