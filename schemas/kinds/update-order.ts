@@ -1,7 +1,10 @@
-/** The order of errors about an update. */
+/** Orders the validation errors of an update as Kubernetes does. */
 import type { FieldError } from '../errors.js';
 
-/** For kinds whose errors about the object come before those about the change in Kubernetes. The object is validated here only if the change is refused; otherwise the caller does it anyway. */
+/**
+ * For kinds where Kubernetes lists errors about the object before errors about the change. The object is validated here
+ * only if the change is rejected; otherwise the caller validates it.
+ */
 export const judgedFirst =
   <T>(validate: (object: T) => FieldError[], validateChange: (next: T, previous: T) => FieldError[]) =>
   (next: T, previous: T): FieldError[] => {

@@ -1,18 +1,18 @@
-/** Who has which address in the lab, whose networks never meet those of the machine that it runs on. Pure. */
+/** The IP addresses in the lab. Its networks are isolated from those of the host. */
 
-/** Joins all others. */
+/** The address of the bridge that connects all machines. */
 export const routerAddress = '10.250.0.254';
 export const controlPlaneAddress = '10.250.0.253';
 
 /** For Services of type LoadBalancer. */
 export const balancerAddresses = '10.250.0.200-10.250.0.219';
 
-/** For a fleet that keeps its store and its API there. */
+/** The virtual IPs of a fleet's store and API. */
 export const sharedStoreAddress = '10.250.0.100';
 export const sharedApiAddress = '10.250.0.101';
 
-/** `number` counts from 1. */
+/** `number` starts at 1. */
 export const machineAddress = (number: number): string => `10.250.0.${number}`;
 
-/** The same machine by IPv6. */
+/** Returns the IPv6 address of the machine with this IPv4 address. */
 export const address6Of = (address: string): string => `fd00:250::${address.split('.').at(-1)}`;

@@ -1,4 +1,7 @@
-/** Machines without Troupe, on which `troupe init` and `troupe join` are tried. Nothing is left of them at their end, or at that of this process. */
+/**
+ * A lab of machines on which Troupe is not running, for testing `troupe init` and `troupe join`. The machines are
+ * removed when the lab stops or this process exits.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { machineAddress, sharedApiAddress } from './addresses.js';
@@ -6,12 +9,12 @@ import { type BareMachine, barePlan, LabMachine, labFolderPrefix, removeDeadMach
 import { labsFolder } from './lab.js';
 import { type LabNetwork, startNetwork } from './lab-network.js';
 
-/** Of the API on the first machine, as `troupe init` has it. */
+/** The API port on the first machine: the default of `troupe init`. */
 const apiPort = 6443;
 
 export interface BareLabOptions extends BareMachine {
   readonly machines: number;
-  /** Is told when a machine was switched off, and when it is on again. */
+  /** Called when a machine is powered off or on again. */
   readonly onTurn: (machine: LabMachine) => void;
 }
 
@@ -35,7 +38,7 @@ export class BareLab {
     this.machines = Array.from({ length: machines }, begin);
   }
 
-  /** Rejects where a machine doesn't come up. */
+  /** Rejects if a machine fails to start. */
   async ready(): Promise<void> {
     await Promise.all(this.machines.map((machine) => machine.ready()));
   }
@@ -44,10 +47,10 @@ export class BareLab {
     for (const machine of this.machines) machine.switchOn();
   }
 
-  /** Resolves when nothing is left. Repeatable. */
+  /** Resolves when everything has been removed. Idempotent. */
   async end(): Promise<void> {
     await Promise.all(this.machines.map((machine) => machine.end()));
     this.network.end();
-    rmSync(this.folder, { recursive: true, force: true }); // Its user may have put something there.
+    rmSync(this.folder, { recursive: true, force: true }); // The caller may have added files.
   }
 }

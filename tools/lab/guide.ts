@@ -1,8 +1,8 @@
-/** What the lab tells its user. */
+/** The lab's messages to its user. */
 import type { Lab } from './lab.js';
 import type { LabMachine } from './lab-machine.js';
 
-/** `lab` is the process that takes signals. */
+/** `lab` is the ID of the process that handles signals. */
 export function guideTo({ kubeconfig, network, controlPlane, machines }: Lab, lab = process.pid): string {
   const [first] = machines;
   const row = ({ plan, pid = 'off' }: LabMachine) => `  ${plan.name.padEnd(13)}  ${plan.address.padEnd(12)}  ${pid}`;

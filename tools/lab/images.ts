@@ -1,10 +1,13 @@
-/** Images of the user's Docker Engine for those of the lab, which have no way to a registry. */
+/** Copies images from the user's Docker Engine to the lab's engines, which cannot reach a registry. */
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import { type DockerAddress, dockerOptions } from '../../node-agent/containers/docker-address.js';
 
-/** They are read once, as fast as the slowest engine takes them. Rejects with the words of the engine that refused. */
+/**
+ * Exports the images once and streams them to all engines at the pace of the slowest. Rejects with the failing engine's
+ * error message.
+ */
 export async function copyImages(
   names: readonly string[],
   from: DockerAddress,

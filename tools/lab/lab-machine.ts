@@ -1,4 +1,7 @@
-/** One machine of the lab, which machine.sh makes and keeps: its programs, its power, and what they say. */
+/**
+ * One machine of the lab, which machine.sh creates and supervises. This file controls its processes and power, and
+ * reads its output.
+ */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
@@ -11,7 +14,7 @@ import type { LabNetwork } from './lab-network.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const script = path.join(root, 'tools', 'lab', 'machine.sh');
-/** What the folder of each lab begins with. */
+/** The name prefix of each lab's directory. */
 export const labFolderPrefix = 'troupe-lab-';
 const startDeadlineMs = 360_000;
 const lookEveryMs = 100;
@@ -19,20 +22,20 @@ const lookEveryMs = 100;
 export interface MachinePlan {
   readonly name: string;
   readonly address: string;
-  /** The function of machine.sh that starts them. */
+  /** The function in machine.sh that starts the machine's processes. */
   readonly programs: 'run_control_plane' | 'run_node' | 'run_bare';
-  /** What those need besides. */
+  /** Environment variables for those processes. */
   readonly settings: Readonly<Record<string, string>>;
-  /** What they print when all is there. */
+  /** Matches the log once the machine is ready. */
   readonly isReady: RegExp;
 }
 
 export interface ControlPlaneParts {
-  /** Programs. */
+  /** Paths of the executables. */
   readonly nats: string;
   readonly redis: string;
   readonly apiPort: number;
-  /** As `troupe gateway` takes it. */
+  /** In the format of `troupe gateway --service-cidr`. */
   readonly serviceCidr?: string | undefined;
 }
 
@@ -52,7 +55,7 @@ export function controlPlanePlan(parts: ControlPlaneParts): MachinePlan {
   };
 }
 
-/** `number` counts from 1. */
+/** `number` starts at 1. */
 export function workerPlan(number: number): MachinePlan {
   return {
     name: `machine-${number}`,
@@ -65,13 +68,13 @@ export function workerPlan(number: number): MachinePlan {
 
 export interface BareMachine {
   readonly hasEngine: boolean;
-  /** Folders with programs that are not installed here. */
+  /** Additional PATH directories, for executables that are not installed on the host. */
   readonly programFolders?: readonly string[];
-  /** Of all programs there. */
+  /** Environment variables for all processes on the machine. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Nothing runs there but a Docker Engine, if that is wanted. `number` counts from 1. */
+/** A machine that runs nothing but, optionally, a Docker Engine. `number` starts at 1. */
 export function barePlan(number: number, { hasEngine, programFolders = [], environment }: BareMachine): MachinePlan {
   const name = `m${number}`;
   return {
@@ -87,9 +90,12 @@ export function barePlan(number: number, { hasEngine, programFolders = [], envir
   };
 }
 
-/** Machines end with their lab, but not where that machine lost its power, or where their own shells were killed, too. `labs` is the parent of all labs' folders. */
+/**
+ * Cleans up machines that were left behind because the host lost power or their supervising shells were killed. `labs`
+ * is the parent of all lab directories.
+ */
 export function removeDeadMachines(labs: string): void {
-  // One that is just beginning may not hold its folder yet.
+  // Skip new directories, because a machine that is starting may not have locked its own yet.
   const theirs = ['-path', path.join(labs, `${labFolderPrefix}*`), '-type', 'd', '-mmin', '+1'];
   const remove = ['flock', '-n', '{}', 'env', 'LAB_FOLDER={}', 'sh', script, 'remove_traces'];
   spawnSync('find', [labs, '-mindepth', '2', '-maxdepth', '2', ...theirs, '-exec', ...remove, ';'], {
@@ -98,7 +104,7 @@ export function removeDeadMachines(labs: string): void {
   });
 }
 
-/** Where a machine belongs. */
+/** The lab that a machine belongs to. */
 export interface Surroundings {
   readonly folder: string;
   readonly network: Pick<LabNetwork, 'pid'>;
@@ -110,7 +116,7 @@ export class LabMachine {
   readonly #ended: Promise<unknown>;
   #state: 'starting' | 'off' | { readonly pid: string } = 'starting';
 
-  /** `onTurn` is told when it has been switched off or on again. */
+  /** `onPowerChange` is called when the machine is powered off or on again. */
   constructor(
     readonly plan: MachinePlan,
     lab: Surroundings,
@@ -119,16 +125,16 @@ export class LabMachine {
     this.folder = path.join(lab.folder, plan.name);
     mkdirSync(this.folder);
     this.#supply = spawn('sh', [script], {
-      detached: true, // The terminal's Ctrl-C is for the lab, which ends its parts in order.
+      detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
       stdio: ['pipe', 'pipe', 'inherit'],
       env: { ...process.env, ...this.#settings(lab) },
     });
-    this.#supply.stdin!.on('error', () => {}); // It may have ended by itself.
+    this.#supply.stdin!.on('error', () => {}); // The script may already have exited.
     this.#supply.stdout!.on('data', (bytes: Buffer) => this.#hear(bytes.toString()));
     this.#ended = once(this.#supply, 'exit');
   }
 
-  /** Its first process; undefined while it is off. */
+  /** The ID of the machine's first process; undefined while it is off. */
   get pid(): string | undefined {
     return typeof this.#state === 'object' ? this.#state.pid : undefined;
   }
@@ -137,7 +143,7 @@ export class LabMachine {
     return { socketPath: path.join(this.folder, 'docker.sock') };
   }
 
-  /** Rejects, with the last thing that was said there, where it goes off or takes too long. */
+  /** Resolves when the machine is ready. Rejects with the last line of its log if it powers off or times out. */
   async ready(): Promise<void> {
     for (const end = Date.now() + startDeadlineMs; ; await pause(lookEveryMs)) {
       const log = readFileSync(path.join(this.folder, 'log'), { encoding: 'utf8', flag: 'a+' });
@@ -148,12 +154,12 @@ export class LabMachine {
     }
   }
 
-  /** `troupe` in the machine, as somebody types it there. */
+  /** Runs `troupe` inside the machine. */
   troupe(...words: readonly string[]): ChildProcess {
     return this.troupeOf(root, ...words);
   }
 
-  /** The same with the program of another folder. */
+  /** Like `troupe`, but runs the build in another checkout. */
   troupeOf(root: string, ...words: readonly string[]): ChildProcess {
     const flags = readFileSync(path.join(root, 'cli', 'node-flags'), 'utf8')
       .trim()
@@ -167,17 +173,17 @@ export class LabMachine {
     });
   }
 
-  /** In the machine's own `/etc` or `/var/lib`, as this machine sees it. */
+  /** Returns the host path of a file in the machine's `/etc` or `/var/lib`. */
   fileIn(name: string): string {
     return path.join(this.folder, 'disk', name);
   }
 
-  /** Does nothing to a machine that is on. */
+  /** Has no effect if the machine is on. */
   switchOn(): void {
     this.#supply.stdin!.write('\n');
   }
 
-  /** Resolves when nothing is left of it. Repeatable. */
+  /** Resolves when the machine has been removed. Idempotent. */
   async end(): Promise<void> {
     this.#supply.stdin!.end();
     await this.#ended;

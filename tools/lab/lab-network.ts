@@ -1,4 +1,7 @@
-/** The network of the lab: a process of its own in a network of its own, where a bridge joins the machines. It also leads the API's port on this machine there. */
+/**
+ * The lab's network: a process in its own network namespace, with a bridge that connects the machines. It also forwards
+ * a port on the host to the lab's API.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
@@ -6,9 +9,9 @@ import { fileURLToPath } from 'node:url';
 import { apiPortsOf } from '../../server/api/api-ports.js';
 
 export interface LabNetwork {
-  /** Of the process that holds it. */
+  /** The ID of the process that holds the network namespace. */
   readonly pid: number;
-  /** On 127.0.0.1 here, from where it leads to the API. */
+  /** The port on the host's 127.0.0.1 that is forwarded to the API. */
   readonly apiPort: number;
   end(): void;
 }
@@ -16,18 +19,18 @@ export interface LabNetwork {
 const program = fileURLToPath(new URL('./switch.js', import.meta.url));
 
 export interface ApiPlace {
-  /** The first of them that answers. */
+  /** Connections go to the first address that accepts them. */
   readonly addresses: readonly string[];
-  /** The same as here where it is absent. */
+  /** Defaults to the forwarded port on the host. */
   readonly port?: number;
 }
 
-/** Resolves when machines can be plugged in. Ends with this process. */
+/** Resolves when machines can be connected. The network is removed when this process exits. */
 export async function startNetwork(api: ApiPlace): Promise<LabNetwork> {
   const { server, port: apiPort } = await listening();
   const place = [apiPort, api.addresses.join(','), api.port ?? apiPort].map(String);
   const child = spawn('unshare', ['--net', process.execPath, program, ...place], {
-    detached: true, // The terminal's Ctrl-C is for the lab, which ends its parts in order.
+    detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
   const ended = once(child, 'exit').then(() => Promise.reject(new Error('the network of the lab could not be made')));
@@ -36,7 +39,7 @@ export async function startNetwork(api: ApiPlace): Promise<LabNetwork> {
   return { pid: child.pid!, apiPort, end: () => void (child.connected && child.disconnect()) };
 }
 
-/** As `npm start` chooses its port. */
+/** Chooses a port in the same way as `npm start`. */
 async function listening(): Promise<{ server: Server; port: number }> {
   for (const port of apiPortsOf(undefined, undefined)) {
     const server = createServer().listen(port, '127.0.0.1');

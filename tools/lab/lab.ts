@@ -1,4 +1,7 @@
-/** The lab as a whole: a network, a control plane and machines that run containers. Nothing is left of them at its end, or at that of this process. */
+/**
+ * The whole lab: a network, a control plane and machines that run containers. They are removed when the lab stops or
+ * this process exits.
+ */
 import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { controlPlaneAddress } from './addresses.js';
@@ -13,16 +16,16 @@ import {
 } from './lab-machine.js';
 import { type LabNetwork, startNetwork } from './lab-network.js';
 
-/** Not below the checkout: the path of a unix socket has at most 107 characters. */
+/** Outside the checkout, because the path of a Unix socket is limited to 107 characters. */
 export const labsFolder = '/var/tmp';
 
 export interface LabOptions {
   readonly machines: number;
-  /** Programs. */
+  /** Paths of the executables. */
   readonly nats: string;
   readonly redis: string;
   readonly serviceCidr?: string | undefined;
-  /** Is told when a machine was switched off, and when it is on again. */
+  /** Called when a machine is powered off or on again. */
   readonly onTurn: (machine: LabMachine) => void;
 }
 
@@ -49,7 +52,7 @@ export class Lab {
     return path.join(this.controlPlane.folder, 'gateway', 'admin.kubeconfig');
   }
 
-  /** Rejects where a machine doesn't come up. */
+  /** Rejects if a machine fails to start. */
   async ready(progress: Progress): Promise<void> {
     const { length } = this.machines;
     await Promise.all([
@@ -64,7 +67,7 @@ export class Lab {
     for (const machine of [this.controlPlane, ...this.machines]) machine.switchOn();
   }
 
-  /** Resolves when nothing is left. Repeatable. */
+  /** Resolves when everything has been removed. Idempotent. */
   async end(): Promise<void> {
     await Promise.all([this.controlPlane, ...this.machines].map((machine) => machine.end()));
     this.network.end();

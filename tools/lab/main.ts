@@ -1,4 +1,7 @@
-/** `npm run lab -- 2`: a cluster of machines that are namespaces of this one, each with a Docker Engine and an agent. */
+/**
+ * `npm run lab -- 2`: starts a cluster whose machines are Linux namespaces on this host, each with a Docker Engine and
+ * a node agent.
+ */
 import path from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { chosenDocker } from '../../server/node/chosen-docker.js';
@@ -10,7 +13,7 @@ import { guideTo, turnOf } from './guide.js';
 import { copyImages } from './images.js';
 import { Lab } from './lab.js';
 
-/** Each takes 250 MB before its first pod. */
+/** Each machine uses 250 MB before it runs any pod. */
 const machinesMax = 20;
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();
@@ -55,7 +58,7 @@ async function run(machines: number, { image, yes, serviceCidr }: Options): Prom
     if (image.length > 0) await progress.step('Copying images', () => copyTo(lab, image));
     progress.say(guideTo(lab));
   } catch (error) {
-    if (isEnding) return; // What it waited for goes away.
+    if (isEnding) return; // The failure was caused by the shutdown.
     await lab.end();
     throw error;
   }
@@ -69,7 +72,10 @@ function copyTo({ machines }: Lab, images: readonly string[]): Promise<void> {
   );
 }
 
-/** Throws where something is missing, and says how to get it. */
+/**
+ * Returns the paths of the server executables. If a prerequisite is missing, throws an error that explains how to
+ * install it.
+ */
 async function programsOf(assumeYes: boolean): Promise<{ nats: string; redis: string }> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     throw new Error('the lab makes network namespaces, and only root on Linux may: sudo npm run lab -- 2');

@@ -1,24 +1,25 @@
-/** The process that holds the lab's network (lab-network.ts). */
+/** The process that holds the lab's network namespace (see lab-network.ts). */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, Server, type Socket } from 'node:net';
 import { routerAddress } from './addresses.js';
 
-/** An address that nobody has is silent for seconds. */
+/** A connection to an unassigned address would hang for seconds. */
 const answerMaxMs = 500;
-/** The port here, and where the API is. */
+/** The local port to listen on, and the API's addresses and port. */
 const [apiPort, addresses = '', port] = process.argv.slice(2);
 
 joinMachines();
 process.once('message', (_, server) => {
-  // A socket stays in the network where it was opened, and this one came from outside.
+  // A socket stays in the namespace in which it was opened, so this one listens on the host.
   if (server instanceof Server) leadToApi(server);
-  leadToApi(createServer().listen(Number(apiPort), '127.0.0.1')); // The same kubeconfig works here, too.
+  // Lets the same kubeconfig work inside this namespace too.
+  leadToApi(createServer().listen(Number(apiPort), '127.0.0.1'));
   process.send?.('ready');
 });
 process.once('disconnect', () => process.exit());
 
-/** They reach each other through the bridge `lab`, and each other's pods by routes of their agents. */
+/** Machines reach each other through the bridge `lab`, and each other's pods through routes that their agents add. */
 function joinMachines(): void {
   ip('link set lo up');
   ip('link add lab type bridge');

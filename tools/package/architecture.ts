@@ -1,7 +1,10 @@
-/** This machine's kind, as Debian and container images call it: packages are made for it alone, since npm has installed its Node. */
+/**
+ * The Debian and container image names of CPU architectures. Packages are built only for the host's architecture,
+ * because they include the Node binary that npm installed.
+ */
 const names: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' };
 
-/** Throws one line for others. */
+/** Throws on an unsupported architecture. */
 export function debianArchitecture(): string {
   const name = names[process.arch];
   if (name === undefined) throw new Error(`packages are made on amd64 and arm64, and this is ${process.arch}`);

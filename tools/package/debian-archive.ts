@@ -1,4 +1,7 @@
-/** Troupe as a .deb: the program in /usr/lib/troupe, `troupe` on the PATH, and the units of systemd, of which none is started. */
+/**
+ * Builds Troupe's .deb: the application in /usr/lib/troupe, `troupe` on the PATH, and systemd units, none of which is
+ * started.
+ */
 import { execFile } from 'node:child_process';
 import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,14 +13,14 @@ import { seal } from './seal.js';
 const run = promisify(execFile);
 const programFolder = 'usr/lib/troupe';
 
-/** What a machine has once the package is installed. */
+/** Writes the installed application's file tree into `directory`. */
 export async function layInstalled(source: Source, folder: string): Promise<void> {
   await layProgram(source, path.join(folder, programFolder));
   mkdirSync(path.join(folder, 'usr/bin'), { recursive: true });
   symlinkSync('../lib/troupe/cli/troupe.sh', path.join(folder, 'usr/bin/troupe'));
 }
 
-/** Resolves when the file is there. `folder` is empty, and is filled. */
+/** Builds the package at `file`. `directory` is an empty staging directory. */
 export async function makeDebianArchive(source: Source, folder: string, file: string): Promise<void> {
   await layInstalled(source, folder);
   const deploy = path.join(source.root, 'deploy');
@@ -40,7 +43,7 @@ export async function makeDebianArchive(source: Source, folder: string, file: st
   const control = readFileSync(path.join(debian, 'control'), 'utf8').replaceAll(/@(\w+)@/g, (_, name) => values[name]!);
   writeFileSync(path.join(folder, 'DEBIAN/control'), control);
   await seal(folder, source);
-  // Debian 12 and newer read zstd, which packs fifty times as fast as xz for a quarter more.
+  // Debian 12 and later support zstd, which compresses fifty times as fast as xz for a quarter more size.
   const packing = ['--root-owner-group', '-Zzstd', '-z12', '--threads-max=1'];
   const env = { ...process.env, SOURCE_DATE_EPOCH: String(source.seconds) };
   await run('dpkg-deb', [...packing, '--build', folder, file], { env });

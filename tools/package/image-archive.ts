@@ -1,4 +1,7 @@
-/** Troupe as a container image, which `docker load` and `podman load` take: Debian's packages that its processes run, and the program. Made without an engine, and without root. */
+/**
+ * Builds Troupe's container image as an archive for `docker load` or `podman load`. It contains Troupe and the Debian
+ * packages that it runs. Building needs neither a container engine nor root.
+ */
 import { execFile } from 'node:child_process';
 import {
   cpSync,
@@ -23,15 +26,15 @@ import { archive, hashOf, seal } from './seal.js';
 
 const run = promisify(execFile);
 
-/** What `troupe run` starts in a machine that is a container, what its node uses, and a shell. */
+/** The tools that the node agent uses and a shell (`base`), and the servers that `troupe run` starts (`servers`). */
 const base = 'base-files base-passwd dash coreutils sed grep tar gzip util-linux mount passwd perl-base libstdc++6';
 const servers = 'redis-server nats-server etcd-server haproxy iproute2 nftables';
 const links = { bin: 'usr/bin', sbin: 'usr/sbin', lib: 'usr/lib', lib64: 'usr/lib64' };
-/** Whoever runs the containers may write there: a new volume takes these rights over. */
+/** World-writable, so that the container can run as any user. A new volume inherits these permissions. */
 const forAll = ['tmp', 'var/tmp', 'data'];
 const unused = 'usr/share/{man,info,locale,lintian,bash-completion,zsh,vim,perl5,bug,doc/*/!(copyright)}';
 
-/** Resolves when the file is there. `folder` is empty, and is filled. */
+/** Builds the image at `file`. `directory` is an empty staging directory. */
 export async function makeImageArchive(source: Source, folder: string, file: string): Promise<void> {
   const [debian, troupe, image] = ['debian', 'troupe', 'image'].map((name) => path.join(folder, name));
   await layDebian(debian!);
@@ -60,7 +63,7 @@ async function layerOf(folder: string, source: Source, image: string, open: read
   return hash;
 }
 
-/** Debian's packages as they are unpacked: none of them is set up, since that takes root and what it makes differs each time. */
+/** Unpacks the Debian packages without configuring them, because that needs root and is not reproducible. */
 async function layDebian(folder: string): Promise<void> {
   const suite = machineSuite();
   if (suite === undefined)
@@ -91,7 +94,7 @@ function configOf({ seconds }: Source, layers: readonly string[]) {
     os: 'linux',
     created: new Date(seconds * 1_000).toISOString(),
     config: {
-      // It becomes the server itself, so that `docker stop` is a leave and not a crash.
+      // The script execs the server, so that `docker stop` causes a graceful shutdown.
       Entrypoint: ['/usr/bin/troupe'],
       Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin'],
       WorkingDir: '/data',

@@ -1,4 +1,4 @@
-/** `npm run package -- deb`: Troupe as a file that servers run, with all that it needs, Node too. */
+/** `npm run package -- deb`: builds self-contained Troupe packages that include Node. */
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** One file for machines without a network: Troupe's .deb, and all of Debian's that a cluster needs. Images of sandboxes are made on each machine. */
+/**
+ * Builds a single-file installer for air-gapped machines, with Troupe's .deb and all Debian packages that a cluster
+ * needs. Sandbox images are built on each machine.
+ */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -13,7 +16,7 @@ import { hashOf } from './seal.js';
 const run = promisify(execFile);
 const packages = [...enginePackages, 'redis-server', 'nats-server', 'etcd-server', 'haproxy', 'libstdc++6'];
 
-/** Resolves when the file is there. `folder` is empty, and is filled. */
+/** Builds the installer at `file`. `directory` is an empty staging directory. */
 export async function makeOfflineInstaller(source: Source, folder: string, file: string): Promise<void> {
   const suite = machineSuite();
   if (suite === undefined) throw new Error("only Debian can fetch and verify Debian's packages");
@@ -26,7 +29,7 @@ export async function makeOfflineInstaller(source: Source, folder: string, file:
   await withPackages(folder, { names: packages, suite, has: '' }, async (archives) => {
     for (const one of archives.toSorted()) {
       const entry = await entryOf(one);
-      if (/^Priority: required$/m.test(entry)) continue; // Each Debian has it.
+      if (/^Priority: required$/m.test(entry)) continue; // Every Debian system has it.
       cpSync(one, path.join(repository, path.basename(one)));
       entries.push(entry);
     }
@@ -35,7 +38,7 @@ export async function makeOfflineInstaller(source: Source, folder: string, file:
   await makeScriptArchive({ script: 'offline.sh', isPacked: false }, source, repository, file);
 }
 
-/** As apt reads it in a repository's list. */
+/** Returns a package's entry for an apt repository's Packages file. */
 async function entryOf(archive: string): Promise<string> {
   const { stdout: control } = await run('dpkg-deb', ['--field', archive]);
   const facts = {

@@ -1,4 +1,7 @@
-/** The files that Troupe runs from, as each of its packages has them: the bundle, its one native module, and Node. Nothing there needs npm or a compiler. */
+/**
+ * The runtime files that every Troupe package contains: the bundle, its one native module, and Node. They need neither
+ * npm nor a compiler.
+ */
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,23 +10,23 @@ import { build } from 'esbuild';
 
 const run = promisify(execFile);
 const bundle = path.join('build', 'bundle');
-/** What starts, and what it starts as a process of its own. */
+/** The main entry point, and the worker that it starts as a separate process. */
 const entries = ['main.js', 'root-worker.js'];
-/** troupe.sh looks for it there. */
+/** troupe.sh looks for Node in this directory. */
 const nodeFolder = path.join('node_modules', 'troupe');
 const nativeModule = 'lmdb';
-/** Of the builds that come with native modules, the one for Node's stable interface and Debian's C library. */
+/** Selects the prebuilt native modules for Node-API and glibc. */
 const nativeBuilds = 'node_modules/@{lmdb,msgpackr-extract}/*/node.napi.glibc.node';
 
 export interface Source {
-  /** A checkout that is built. */
+  /** A checkout that has been built. */
   readonly root: string;
   readonly version: string;
-  /** Seconds since 1970, which all files have as their time: the same source makes the same bytes. */
+  /** The modification time of all files, in seconds since the epoch, which makes builds reproducible. */
   readonly seconds: number;
 }
 
-/** Throws one line where something is missing. */
+/** Reads the version and the commit time of a checkout. */
 export async function sourceIn(root: string): Promise<Source> {
   const { version } = packageJson(root);
   const committed = async () => (await run('git', ['log', '-1', '--format=%ct'], { cwd: root })).stdout;
@@ -31,7 +34,7 @@ export async function sourceIn(root: string): Promise<Source> {
   return { root, version, seconds };
 }
 
-/** Fills an empty folder. */
+/** Copies the runtime files into an empty directory. */
 export async function layProgram({ root }: Source, folder: string): Promise<void> {
   const copy = (name: string) => cpSync(path.join(root, name), path.join(folder, name), { recursive: true });
   const { files, ...rest } = packageJson(root);
@@ -47,7 +50,10 @@ export async function layProgram({ root }: Source, folder: string): Promise<void
 const packageJson = (root: string): { version: string; files: readonly string[] } =>
   JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
-/** The folder may hold those of earlier bundles, too, for servers that still run. */
+/**
+ * Returns the chunks reachable from the entry points. The directory may also hold chunks of earlier bundles, for
+ * servers that are still running.
+ */
 function usedChunks(root: string): readonly string[] {
   const used = new Set(entries);
   for (const name of used) {
@@ -58,7 +64,9 @@ function usedChunks(root: string): readonly string[] {
   return [...used].map((name) => path.join(bundle, name));
 }
 
-/** esbuild knows which files of lmdb and of what that needs are ever loaded: a tenth of what npm installs. */
+/**
+ * Uses esbuild to find the files of lmdb and its dependencies that are actually loaded: a tenth of what npm installs.
+ */
 async function moduleFiles(root: string): Promise<readonly string[]> {
   const { metafile } = await build({
     entryPoints: [nativeModule],
@@ -79,7 +87,7 @@ async function moduleFiles(root: string): Promise<readonly string[]> {
   return [...loaded, ...natives, ...about, `node_modules/${nativeModule}/dict`];
 }
 
-/** Without its symbols Node is a sixth smaller. */
+/** Stripping its symbols makes Node a sixth smaller. */
 async function layNode(folder: string): Promise<void> {
   const target = path.join(folder, nodeFolder);
   mkdirSync(path.join(target, 'bin'), { recursive: true });

@@ -1,4 +1,4 @@
-/** A shell script that has a folder's files behind it, and so is one file for its users. */
+/** Builds a self-extracting archive: a shell script with a directory's files appended. */
 import { chmodSync, createReadStream, createWriteStream, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -7,7 +7,7 @@ import { constants, createGzip } from 'node:zlib';
 import type { Source } from './program-tree.js';
 import { archive, hashOf, seal } from './seal.js';
 
-/** `script` is in deploy/, and finds what is behind it from its line @LINE@ on. */
+/** `script` is a file in deploy/. The appended archive starts at the line that replaces its @LINE@ placeholder. */
 export async function makeScriptArchive(
   { script, isPacked }: { readonly script: string; readonly isPacked: boolean },
   source: Source,

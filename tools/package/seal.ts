@@ -1,4 +1,4 @@
-/** What makes packages the same bytes wherever and whenever they are made: rights, times, owners and order. */
+/** Makes packages reproducible by normalizing permissions, times, owners and file order. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, createReadStream } from 'node:fs';
@@ -9,14 +9,17 @@ import type { Source } from './program-tree.js';
 
 const run = promisify(execFile);
 
-/** Rights and times of all that is in the folder. In those that are `forAll`, everybody may write. */
+/**
+ * Normalizes the permissions and times of everything in the directory. The `worldWritable` subdirectories get mode
+ * 1777.
+ */
 export async function seal(folder: string, { seconds }: Source, forAll: readonly string[] = []): Promise<void> {
   await run('chmod', ['-R', 'u=rwX,go=rX', folder]);
   for (const name of forAll) chmodSync(path.join(folder, name), 0o1777);
   await run('find', [folder, '-exec', 'touch', '--no-dereference', `--date=@${seconds}`, '{}', '+']);
 }
 
-/** The folder's content as a tar archive. The folder was sealed. */
+/** Writes the contents of a sealed directory to a tar archive. */
 export async function archive(folder: string, file: string): Promise<void> {
   const alike = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--format=gnu'];
   await run('tar', [...alike, '-cf', file, '-C', folder, '.']);

@@ -1,4 +1,7 @@
-/** The built-in provisioner: its volumes are folders on the nodes' disks. It has a StorageClass from the first start, which is the default one. */
+/**
+ * The built-in provisioner, whose volumes are directories on the nodes' disks. Its StorageClass is created at bootstrap
+ * as the default class.
+ */
 import type { VolumeDirectory } from '../../messages/node-link.js';
 import type { PersistentVolume } from '../../meta/object.js';
 import { PROVISIONED_BY } from './volume-annotations.js';
@@ -6,16 +9,22 @@ import { DEFAULT_MARK } from './storage-class.js';
 
 export const FOLDER_PROVISIONER = 'troupe.dev/folder';
 
-/** On a volume: the names of the nodes that may have its folder, by commas. */
+/** Annotation on a volume: a comma-separated list of the nodes that may have its directory. */
 export const FOLDER_NODES = 'volume.troupe.dev/nodes';
 
-/** On a simulated node that is there only while the machine has no container runtime: what the machine's own node will be called. */
+/**
+ * Annotation on a simulated node that exists only while the machine has no container runtime: the name that the
+ * machine's real node will have.
+ */
 export const STANDS_IN_FOR = 'node.troupe.dev/stands-in-for';
 
-/** Where the folders of simulated nodes seem to be. The machine that such a node stood in for makes a real one when it gets the volume. */
+/**
+ * The nominal path of volumes on simulated nodes. The real node that replaces a simulated one creates the directory
+ * when it takes over the volume.
+ */
 export const SIMULATED_FOLDERS = '/simulated/claimed-volumes';
 
-/** Keeps a volume until its folder is deleted, or left to whoever chose to retain it. */
+/** Blocks deletion of a volume until its directory has been deleted, or left in place under the Retain policy. */
 export const FOLDER_FINALIZER = 'volume.troupe.dev/folder';
 
 export const folderClass = (isDefault: boolean) => ({
@@ -27,7 +36,10 @@ export const folderClass = (isDefault: boolean) => ({
   volumeBindingMode: 'WaitForFirstConsumer',
 });
 
-/** That of a volume which the provisioner made, and the nodes that may have it; undefined for other volumes. */
+/**
+ * Returns the directory of a volume from the built-in provisioner, and the nodes that may have it. Returns undefined
+ * for other volumes.
+ */
 export function folderOfVolume({
   metadata,
   spec,

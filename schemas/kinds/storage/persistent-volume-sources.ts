@@ -1,4 +1,7 @@
-/** The volume that a PersistentVolume stands for. Most types are those of pods, with secrets that name their namespace. */
+/**
+ * Validation of a PersistentVolume's source. Most types are the same as in pods, except that Secret references include
+ * a namespace.
+ */
 import type { IPersistentVolumeSpec, ISecretReference } from 'kubernetes-models/v1';
 import { forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
@@ -69,7 +72,7 @@ const checkCsi: Rule<'csi'> = (errors, path, source) => {
   for (const field of CSI_SECRETS) if (source[field]) checkSecret(errors, path.child(field), source[field]);
 };
 
-/** In the order in which Kubernetes looks at them. */
+/** In the order in which Kubernetes checks them. */
 const SOURCES: { readonly [Field in SourceField]: Rule<Field> } = {
   hostPath: checkHostPath,
   gcePersistentDisk: REMOTE_SOURCES.gcePersistentDisk,
@@ -109,22 +112,22 @@ function checkSource<Field extends SourceField>(
   SOURCES[field](errors, path, source, name);
 }
 
-/** Where Kubernetes' error path is not the field's own name. */
+/** Sources for which Kubernetes' error path differs from the field's name. */
 const SPELLINGS: Readonly<Record<string, string>> = { gcePersistentDisk: 'persistentDisk' };
 
-/** The part of a PersistentVolume's spec that says what the volume is. */
+/** Returns the source fields of a PersistentVolume's spec. */
 export function sourceOf(spec: Input<IPersistentVolumeSpec>): Record<string, unknown> {
   return Object.fromEntries(sourceFieldsOf(spec).map((field) => [field, spec[field]]));
 }
 
-/** `name` is the volume's. */
+/** `name` is the volume's name. */
 export function checkVolumeSource(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>, name: string): void {
   const [first, ...others] = sourceFieldsOf(spec);
   if (!first) return void errors.push(required(path, 'must specify a volume type'));
   checkSource(errors, path.child(SPELLINGS[first] ?? first), first, spec[first]!, name);
   for (const other of others) {
     const at = path.child(other === 'cephfs' ? 'cephFS' : other);
-    // Kubernetes doesn't mind this one beside others.
+    // Kubernetes allows flexVolume alongside another source.
     if (other === 'flexVolume') checkSource(errors, at, other, spec[other]!, name);
     else errors.push(forbidden(at, 'may not specify more than 1 volume type'));
   }

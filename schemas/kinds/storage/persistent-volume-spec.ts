@@ -1,4 +1,4 @@
-/** The spec of a PersistentVolume, also where a VolumeAttachment carries one inline. */
+/** Validation of a PersistentVolumeSpec, in a PersistentVolume or inline in a VolumeAttachment. */
 import type { IPersistentVolumeSpec, IVolumeNodeAffinity } from 'kubernetes-models/v1';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { canonicalQuantity, milliOf } from '../../meta/quantity.js';
@@ -36,7 +36,7 @@ function checkAffinity(errors: Errors, path: Path, { required: selector }: Input
   else errors.push(required(at, 'must specify required node constraints'));
 }
 
-/** What depends on the type of the volume. */
+/** The rules that depend on the volume's source type. */
 function checkTyped(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>, name: string): void {
   const { local, hostPath, nodeAffinity, persistentVolumeReclaimPolicy: policy } = spec;
   checkVolumeSource(errors, path, spec, name);
@@ -61,7 +61,7 @@ function checkAttributesClass(
   if (!csi) errors.push(required(path.child('csi'), 'has to be specified when using volumeAttributesClassName'));
 }
 
-/** `name` is the volume's. */
+/** `name` is the volume's name. */
 export function checkVolumeSpec(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>, name: string): void {
   const { persistentVolumeReclaimPolicy: policy, nodeAffinity, volumeMode } = spec;
   checkModes(errors, path.child('accessModes'), spec.accessModes);
@@ -78,7 +78,7 @@ export function checkVolumeSpec(errors: Errors, path: Path, spec: Input<IPersist
   checkAttributesClass(errors, path, spec);
 }
 
-/** A volume of a pod that was once in-tree and is now attached by a driver. */
+/** Validates the inline spec of a pod's in-tree volume that was migrated to a CSI driver. */
 export function checkInlineVolumeSpec(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>): void {
   const context = 'in the context of inline volumes';
   const refuse = (field: string) => errors.push(forbidden(path.child(field), `may not be specified ${context}`));

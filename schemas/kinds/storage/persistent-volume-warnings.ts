@@ -1,4 +1,4 @@
-/** Warnings about PersistentVolumes: what is old, or no longer there. */
+/** Warnings about deprecated and removed PersistentVolume features. */
 import type { IPersistentVolume } from 'kubernetes-models/v1';
 import type { DefaultedObject } from '../input.js';
 import { STORAGE_CLASS_ANNOTATION } from '../pod/claim-spec.js';

@@ -31,7 +31,7 @@ import { judgedFirst } from '../update-order.js';
 type PersistentVolumeInput = DefaultedObject<IPersistentVolume>;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
-/** What can be mounted with options. */
+/** The source types that support mount options. */
 const MOUNTED = [
   'gcePersistentDisk',
   'awsElasticBlockStore',
@@ -68,7 +68,7 @@ function validate({ metadata, spec }: PersistentVolumeInput): FieldError[] {
   return errors;
 }
 
-/** A secret for growing may still be named later. */
+/** `controllerExpandSecretRef` may be added later. */
 function withoutNewExpandSecret(
   next: Input<IPersistentVolumeSpec>,
   previous: Input<IPersistentVolumeSpec>,
@@ -77,7 +77,7 @@ function withoutNewExpandSecret(
   return isNew ? { ...next, csi: { ...next.csi, controllerExpandSecretRef: undefined } } : next;
 }
 
-/** The old affinity, with the stable names of labels where the new one has moved to them. */
+/** Returns the previous affinity with beta labels replaced by their stable names, where the new affinity uses those. */
 function movedAffinity(
   next: Input<IVolumeNodeAffinity> | undefined,
   previous: Input<IVolumeNodeAffinity>,
@@ -115,7 +115,7 @@ function validateChange(
   return errors;
 }
 
-/** When the phase last changed: as the client says, else now. */
+/** Sets lastPhaseTransitionTime to now if the phase changed and the client did not update the time. */
 function withTransitionTime(
   status: Input<IPersistentVolumeStatus> = {},
   previous: Input<IPersistentVolumeStatus> = {},

@@ -1,4 +1,4 @@
-/** What StorageClasses and VolumeAttributesClasses have in common: a driver, and parameters that only it reads. */
+/** Validation shared by StorageClasses and VolumeAttributesClasses: a driver name and opaque parameters. */
 import { invalid, pushInvalid, required, tooLong } from '../../meta/field-errors.js';
 import { qualifiedName } from '../../meta/names.js';
 import type { Errors } from '../pod/pod-field-rules.js';

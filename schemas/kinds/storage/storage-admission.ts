@@ -1,6 +1,6 @@
 /** The finalizers of Kubernetes' StorageObjectInUseProtection. */
 
-/** Keeps a claim while pods use it. */
+/** Blocks deletion of a claim while pods use it. */
 export const CLAIM_PROTECTION = 'kubernetes.io/pvc-protection';
-/** Keeps a volume while a claim has it. */
+/** Blocks deletion of a volume while it is bound to a claim. */
 export const VOLUME_PROTECTION = 'kubernetes.io/pv-protection';

@@ -20,18 +20,18 @@ type StorageClassInput = InputObject<IStorageClass>;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const TOPOLOGIES = Path.of('allowedTopologies');
-/** The annotation that marks the default class, by "true". */
+/** The annotation that marks the default class if it is "true". */
 export const DEFAULT_MARK = 'storageclass.kubernetes.io/is-default-class';
 const DEFAULT_MARKS = [DEFAULT_MARK, 'storageclass.beta.kubernetes.io/is-default-class'];
 
-/** Whether claims that name no class get this one. */
+/** Whether the class is marked as the default for claims that specify none. */
 export const isDefaultClass = (object: Pick<KubeObject, 'metadata'>): boolean => isMarked(object, DEFAULT_MARKS);
 
-/** Their claims get their volumes when it is known where a pod runs that has them: the scheduler chooses. */
+/** Whether claims of this class are bound only after the scheduler has chosen a node for a pod that uses them. */
 export const waitsForConsumer = (storageClass: StorageClass | undefined): boolean =>
   storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
 
-/** The newest of those that are marked as the default. */
+/** Returns the newest class that is marked as the default. */
 export const defaultClassOf = (classes: readonly StorageClass[]): StorageClass | undefined =>
   newestDefault(classes, DEFAULT_MARKS);
 
@@ -49,7 +49,7 @@ function checkTerm(errors: Errors, path: Path, { matchLabelExpressions = [] }: I
   });
 }
 
-/** The same in whatever order it is written. */
+/** Normalizes a term, so that terms can be compared regardless of order. */
 const meaningOf = ({ matchLabelExpressions = [] }: Input<ITopologySelectorTerm>): object =>
   Object.fromEntries(matchLabelExpressions.map(({ key = '', values = [] }) => [key, values.toSorted()]));
 
@@ -58,7 +58,7 @@ function checkTopologies(errors: Errors, terms: readonly Input<ITopologySelector
   terms.forEach((term, i) => {
     checkTerm(errors, TOPOLOGIES.index(i), term);
     const same = meanings.slice(0, i).filter((other) => deepEqual(other, meanings[i])).length;
-    // Kubernetes compares with as many empty ones as there are terms, too.
+    // Kubernetes also compares each term with one empty term per list entry.
     const times = same + (term.matchLabelExpressions?.length ? 0 : terms.length);
     for (let n = 0; n < times; n++) errors.push(duplicate(TOPOLOGIES.index(i).child('matchLabelExpressions'), ''));
   });

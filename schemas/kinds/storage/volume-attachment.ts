@@ -1,4 +1,4 @@
-/** storage.k8s.io/v1 VolumeAttachment: that a volume should be attached to a node, and whether it is. */
+/** storage.k8s.io/v1 VolumeAttachment: a request to attach a volume to a node, and its status. */
 import type {
   IVolumeAttachment,
   IVolumeAttachmentSource,

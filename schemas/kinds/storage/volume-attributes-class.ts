@@ -1,4 +1,4 @@
-/** storage.k8s.io/v1 VolumeAttributesClass: what of a volume can be changed while it is in use. */
+/** storage.k8s.io/v1 VolumeAttributesClass: volume parameters that can be changed while the volume is in use. */
 import type { IVolumeAttributesClass } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';

@@ -1,4 +1,7 @@
-/** The Secrets with which a node mounts a PersistentVolume. Those that only a volume's controller needs are none of its business. Pure. */
+/**
+ * Lists the Secrets that a node needs to mount a PersistentVolume. It excludes those that only the volume's controller
+ * needs. Pure.
+ */
 import type { KubeObject } from '../../meta/object.js';
 
 interface Reference {
@@ -6,7 +9,7 @@ interface Reference {
   readonly namespace?: string;
 }
 
-/** Keys as `<namespace>/<name>`. */
+/** Returns keys of the form `<namespace>/<name>`. */
 export function volumeSecrets(volume: KubeObject): string[] {
   const { azureFile, cephfs, cinder, csi, flexVolume, iscsi, rbd, scaleIO, storageos } = volume['spec'];
   const home: string = volume['spec'].claimRef?.namespace ?? '';
