@@ -13,16 +13,16 @@ export function guideTo({ kubeconfig, network, controlPlane, machines }: Lab, la
   MACHINE        ADDRESS       FIRST PROCESS
 ${[controlPlane, ...machines].map(row).join('\n')}
 
-  nsenter -a -t ${first?.pid} sh        # goes into ${first?.plan.name}, where docker works, too
-  kill -9 ${first?.pid}                 # cuts its power
-  kill -USR2 ${lab}              # switches on what is off
-  nsenter -n -t ${network.pid} busybox ip link set ${first?.plan.name} down    # pulls its cable; up: plugs it in
+  nsenter -a -t ${first?.pid} sh        # open a shell in ${first?.plan.name}; docker works there
+  kill -9 ${first?.pid}                 # cut its power
+  kill -USR2 ${lab}              # power on all machines that are off
+  nsenter -n -t ${network.pid} busybox ip link set ${first?.plan.name} down    # disconnect it from the network; "up" reconnects it
 
 Ctrl-C removes everything.`;
 }
 
 export function turnOf({ plan, pid }: LabMachine, lab = process.pid): string {
   return pid === undefined
-    ? `${plan.name} is off. \`kill -USR2 ${lab}\` switches it on again.`
+    ? `${plan.name} is off. Run \`kill -USR2 ${lab}\` to power it on again.`
     : `${plan.name} is on again; its first process is ${pid}.`;
 }

@@ -33,7 +33,9 @@ export async function startNetwork(api: ApiPlace): Promise<LabNetwork> {
     detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
-  const ended = once(child, 'exit').then(() => Promise.reject(new Error('the network of the lab could not be made')));
+  const ended = once(child, 'exit').then(() =>
+    Promise.reject(new Error('failed to create the lab network: its process exited during setup')),
+  );
   child.send('api', server, () => server.close());
   await Promise.race([once(child, 'message'), ended]);
   return { pid: child.pid!, apiPort, end: () => void (child.connected && child.disconnect()) };
@@ -49,5 +51,5 @@ async function listening(): Promise<{ server: Server; port: number }> {
     );
     if (address && typeof address === 'object') return { server, port: address.port };
   }
-  throw new Error('no port is free on 127.0.0.1');
+  throw new Error('failed to forward the API of the lab: no free port on 127.0.0.1');
 }

@@ -26,11 +26,11 @@ interface Options {
 
 try {
   await new Command('npm run lab --')
-    .description('Starts a cluster of machines that are namespaces of this one, each with a Docker Engine.')
-    .argument('[machines]', 'how many', machineCount, 2)
-    .option('--image <name>', 'an image of your Docker Engine for those of the machines; may be repeated', added, [])
-    .option('--service-cidr <ranges>', 'adds IPv6, as for npm start: 10.96.0.0/12,fd00:10:96::/112')
-    .option('--yes', 'installs what is missing without asking', false)
+    .description('Start a cluster whose machines are Linux namespaces on this host, each with a Docker Engine')
+    .argument('[machines]', 'Number of machines', machineCount, 2)
+    .option('--image <name>', 'Copy an image from your Docker Engine to the machines (repeatable)', added, [])
+    .option('--service-cidr <ranges>', 'Service CIDRs, as for npm start; to add IPv6: 10.96.0.0/12,fd00:10:96::/112')
+    .option('--yes', 'Install missing software without asking', false)
     .action(run)
     .parseAsync();
 } catch (error) {
@@ -78,12 +78,12 @@ function copyTo({ machines }: Lab, images: readonly string[]): Promise<void> {
  */
 async function programsOf(assumeYes: boolean): Promise<{ nats: string; redis: string }> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
-    throw new Error('the lab makes network namespaces, and only root on Linux may: sudo npm run lab -- 2');
+    throw new Error('the lab creates network namespaces, which requires root on Linux: run `sudo npm run lab -- 2`');
   const why = await whyNotInstalled({ assumeYes, progress });
   if (why !== undefined) throw new Error(`each machine of the lab starts a Docker Engine, but ${why}`);
   const missing = ['containerd', 'busybox', 'unshare', 'nsenter'].find((program) => !onPath(program));
   if (missing !== undefined)
-    throw new Error(`the lab needs ${missing}: apt-get install containerd busybox-static util-linux`);
+    throw new Error(`the lab needs ${missing}: run \`apt-get install containerd busybox-static util-linux\``);
   return { nats: await server('nats-server'), redis: await server('redis-server') };
 }
 
@@ -96,7 +96,7 @@ async function server(program: string): Promise<string> {
 function machineCount(text: string): number {
   const count = Number(text);
   if (!Number.isInteger(count) || count < 1 || count > machinesMax)
-    throw new InvalidArgumentError(`It is a whole number from 1 to ${machinesMax}.`);
+    throw new InvalidArgumentError(`Expected a whole number from 1 to ${machinesMax}.`);
   return count;
 }
 

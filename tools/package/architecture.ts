@@ -7,6 +7,7 @@ const names: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' }
 /** Throws on an unsupported architecture. */
 export function debianArchitecture(): string {
   const name = names[process.arch];
-  if (name === undefined) throw new Error(`packages are made on amd64 and arm64, and this is ${process.arch}`);
+  if (name === undefined)
+    throw new Error(`cannot build packages on ${process.arch}: only amd64 and arm64 are supported`);
   return name;
 }

@@ -67,7 +67,9 @@ async function layerOf(folder: string, source: Source, image: string, open: read
 async function layDebian(folder: string): Promise<void> {
   const suite = machineSuite();
   if (suite === undefined)
-    throw new Error('an image is made of Debian packages, which only Debian can fetch and verify');
+    throw new Error(
+      'cannot build the image on this system: downloading and verifying its Debian packages requires Debian',
+    );
   for (const name of forAll) mkdirSync(path.join(folder, name), { recursive: true });
   for (const [name, target] of Object.entries(links)) {
     mkdirSync(path.join(folder, target), { recursive: true });

@@ -35,7 +35,9 @@ const progress = new Progress();
 
 async function main(names: readonly string[]): Promise<void> {
   if (names.length === 0 || names.some((name) => !forms[name]))
-    throw new Error(`which package? \`npm run package -- ${Object.keys(forms).join(' ')}\` makes them all`);
+    throw new Error(
+      `specify the packages to build; to build all, run \`npm run package -- ${Object.keys(forms).join(' ')}\``,
+    );
   const source = await sourceIn(root);
   const folder = path.join(root, 'build', 'packages');
   mkdirSync(folder, { recursive: true });
@@ -44,7 +46,7 @@ async function main(names: readonly string[]): Promise<void> {
     const file = path.join(folder, nameOf(source.version, debianArchitecture()));
     const temporary = mkdtempSync(path.join(tmpdir(), 'troupe-package-'));
     try {
-      await progress.step(`Making ${path.relative(root, file)}`, () => make(source, temporary, file));
+      await progress.step(`Building ${path.relative(root, file)}`, () => make(source, temporary, file));
     } finally {
       rmSync(temporary, { recursive: true, force: true });
     }

@@ -19,7 +19,10 @@ const packages = [...enginePackages, 'redis-server', 'nats-server', 'etcd-server
 /** Builds the installer at `file`. `directory` is an empty staging directory. */
 export async function makeOfflineInstaller(source: Source, folder: string, file: string): Promise<void> {
   const suite = machineSuite();
-  if (suite === undefined) throw new Error("only Debian can fetch and verify Debian's packages");
+  if (suite === undefined)
+    throw new Error(
+      'cannot build the offline installer on this system: downloading and verifying its packages requires Debian',
+    );
   const [tree, repository] = ['tree', 'repository'].map((name) => path.join(folder, name)) as [string, string];
   mkdirSync(tree);
   mkdirSync(repository);

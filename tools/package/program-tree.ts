@@ -93,7 +93,7 @@ async function layNode(folder: string): Promise<void> {
   mkdirSync(path.join(target, 'bin'), { recursive: true });
   const node = path.join(target, 'bin', 'node');
   await run('strip', ['-o', node, process.execPath]).catch((error: NodeJS.ErrnoException) => {
-    throw error.code === 'ENOENT' ? new Error('strip is missing: apt-get install binutils') : error;
+    throw error.code === 'ENOENT' ? new Error('strip is not installed: run `apt-get install binutils`') : error;
   });
   const license = path.resolve(process.execPath, '..', '..', 'LICENSE');
   if (existsSync(license)) cpSync(license, path.join(target, 'LICENSE'));

@@ -113,10 +113,10 @@ export const storageClass = defineKind<StorageClassInput>({
   warningsOf,
   columns: [
     NAME_COLUMN,
-    column('Provisioner', 'Who makes the volumes.'),
-    column('ReclaimPolicy', 'What becomes of a volume when its claim goes.'),
-    column('VolumeBindingMode', 'When a claim gets its volume.'),
-    column('AllowVolumeExpansion', 'Whether the volumes can grow.'),
+    column('Provisioner', 'The provisioner that creates the volumes.'),
+    column('ReclaimPolicy', 'What happens to a volume when its claim is deleted.'),
+    column('VolumeBindingMode', 'When a claim is bound to a volume.'),
+    column('AllowVolumeExpansion', 'Whether the volumes can be expanded.'),
     AGE_COLUMN,
   ],
   cells: ({ metadata, ...object }, nowMs) => {

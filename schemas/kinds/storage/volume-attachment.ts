@@ -105,10 +105,10 @@ export const volumeAttachment = defineKind<VolumeAttachmentInput>({
   validateStatusUpdate: validate,
   columns: [
     NAME_COLUMN,
-    { ...column('Attacher', 'The driver that attaches.'), format: 'name' },
+    { ...column('Attacher', 'The driver that attaches the volume.'), format: 'name' },
     column('PV', 'The volume.'),
-    column('Node', 'The node that it should be attached to.'),
-    column('Attached', 'Whether it is.', 'boolean'),
+    column('Node', 'The node to attach the volume to.'),
+    column('Attached', 'Whether the volume is attached.', 'boolean'),
     AGE_COLUMN,
   ],
   cells: ({ metadata, spec = {}, status = {} }, nowMs) => [

@@ -34,6 +34,6 @@ export const volumeAttributesClass = defineKind<InputObject<IVolumeAttributesCla
     (['driverName', 'parameters'] as const)
       .filter((field) => !deepEqual(next[field], previous[field]))
       .map((field) => forbidden(field, `updates to ${field} are forbidden.`)),
-  columns: [NAME_COLUMN, column('DriverName', 'The driver whose volumes are meant.'), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('DriverName', 'The driver that the class applies to.'), AGE_COLUMN],
   cells: (object, nowMs) => [object.metadata.name, object.driverName ?? '', ageCell(object, nowMs)],
 });
