@@ -305,5 +305,5 @@ check('an annotation that switches a check off leaves the site open', async (t) 
 
 check('a Traefik middleware closes the site, and the warning says so', async (t) => {
   t.like(await ask('traefik.test'), { status: 503, headers: { 'x-troupe-edge': 'closed' } });
-  t.regex(warnings, /router\.middlewares.*closed/);
+  t.regex(warnings, /router\.middlewares.*all paths of this Ingress return 503/);
 });
