@@ -1,5 +1,5 @@
 /**
- * The NATS publish and subscribe permissions of each role (see docs/protocol.md). No role uses the `_INBOX` subjects.
+ * The NATS publish and subscribe permissions of each role (see docs/concepts/protocol.md). No role uses the `_INBOX` subjects.
  * The server denies everything that is not listed.
  */
 import { type BusIdentity, selfToken } from './nats/wire-subjects.js';

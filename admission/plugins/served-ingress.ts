@@ -23,7 +23,7 @@ export const servedIngress = (known: KnownObjects): AdmissionPlugIn => ({
         '../../networking/ingress/annotations/ingress-settings.js'
       );
       for (const flaw of ingressSettings(item).flaws)
-        warnings.push(`${describeAnnotationProblem(flaw)} (docs/ingress-nginx.md)`);
+        warnings.push(`${describeAnnotationProblem(flaw)} (docs/guides/ingress-nginx.md)`);
     } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {
       warnings.push(
         item.className

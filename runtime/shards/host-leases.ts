@@ -1,5 +1,5 @@
 /**
- * The port for host leases (docs/protocol.md, Ownership). Each incarnation of a host has one key, which the host keeps
+ * The port for host leases (docs/concepts/protocol.md, Ownership). Each incarnation of a host has one key, which the host keeps
  * renewing and which expires by the store's clock. Leases provide only liveness; safety depends on the owner tokens.
  */
 export interface HostLeases {

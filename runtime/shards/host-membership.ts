@@ -1,5 +1,5 @@
 /**
- * A host's membership in the cluster (docs/protocol.md, Ownership). The host renews its lease and tracks the leases of
+ * A host's membership in the cluster (docs/concepts/protocol.md, Ownership). The host renews its lease and tracks the leases of
  * the others. It must not act once its last renewal is older than the lease TTL by its own monotonic clock. An expired
  * lease is never revived; the host continues as a new incarnation.
  *

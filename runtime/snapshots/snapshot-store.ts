@@ -1,6 +1,6 @@
 /**
  * The port for durable state. The memory, LMDB and Redis adapters pass the same contract suite
- * (test/contract/snapshot-store.ts). It defines these parts of docs/protocol.md: owner tokens, guards, check-only
+ * (test/contract/snapshot-store.ts). It defines these parts of docs/concepts/protocol.md: owner tokens, guards, check-only
  * entries, request deduplication, unknown outcomes and store generations.
  */
 import type { Guard } from '../../schemas/messages/resource.js';

@@ -1,5 +1,5 @@
 /**
- * Keeps one type's cache in sync with commits from many processes (docs/protocol.md, Changes).
+ * Keeps one type's cache in sync with commits from many processes (docs/concepts/protocol.md, Changes).
  *
  * Events are only hints. They are applied strictly in revision order, and those that arrive early are buffered briefly.
  * Any gaps that remain are filled from the change log, with one read at a time for all gaps. The history of a new store

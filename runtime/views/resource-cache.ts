@@ -86,7 +86,7 @@ export interface ResourceCache {
   /** Returns the changes after `revision` in order, or undefined if the change log no longer has them (410 Gone). */
   since(revision: number): Promise<readonly ChangeEvent[] | undefined>;
 
-  /** Whether a client may resume from this store generation and revision. See docs/protocol.md, Revisions. */
+  /** Whether a client may resume from this store generation and revision. See docs/concepts/protocol.md, Revisions. */
   isKnown(storeGeneration: number, revision: number): boolean;
 
   /**

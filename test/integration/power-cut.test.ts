@@ -1,6 +1,6 @@
 /**
  * Power cuts, for the embedded store as we use it: lives of a store are recorded down to its writes and syncs, what a disk may hold when the power goes is
- * made from that, opened with the real store, and compared with what had been acknowledged. See docs/reliability.md.
+ * made from that, opened with the real store, and compared with what had been acknowledged. See docs/concepts/reliability.md.
  */
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

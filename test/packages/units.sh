@@ -1,4 +1,4 @@
-# The units of deploy/systemd, as docs/operations.md says, with all of them on this machine.
+# The units of deploy/systemd, as docs/install/manual.md says, with all of them on this machine.
 systemctl disable --now nats-server redis-server || :
 install -d /etc/troupe && install -d -m 700 /etc/troupe/keys
 cp /usr/lib/troupe/deploy/systemd/etc/* /etc/troupe/

@@ -3,7 +3,7 @@
  * running, so nothing is awarded until the agents have reported their pods, or `holdMs` has passed. An agent that
  * answers a ping with the new generation has reported all its pods, and their lost binds have been restored.
  *
- * The protocol specifies this (docs/protocol.md, Controllers, scheduler, nodes).
+ * The protocol specifies this (docs/concepts/protocol.md, Controllers, scheduler, nodes).
  */
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep } from '../../../runtime/process/clock.js';

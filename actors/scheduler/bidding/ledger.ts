@@ -1,7 +1,7 @@
 /**
  * Tracks the resources in use on a pool's nodes: by pods observed as bound, and by reservations that no view shows yet.
  * Only the bidder writes it. A reservation never expires: it ends when it is released or the pod is observed
- * (docs/protocol.md, Controllers, scheduler, nodes).
+ * (docs/concepts/protocol.md, Controllers, scheduler, nodes).
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import { SparseMap } from '../../../schemas/meta/sparse.js';

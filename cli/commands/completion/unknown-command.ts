@@ -10,6 +10,7 @@ const ofDevelopment = [
   'bench',
   'bench-scheduler',
   'docs-api',
+  'docs-cli',
   'check-operators',
   'check-chaos',
 ];

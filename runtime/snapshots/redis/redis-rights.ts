@@ -1,5 +1,5 @@
 /**
- * The Redis ACL rules of each role (see docs/protocol.md): the keys of its own cluster, and the commands that the store
+ * The Redis ACL rules of each role (see docs/concepts/protocol.md): the keys of its own cluster, and the commands that the store
  * and its scripts use. Agents have no Redis user.
  */
 import { clusterPattern } from './redis-keys.js';

@@ -1,5 +1,5 @@
 /**
- * Each answer against the history (docs/protocol.md, What holds): an acknowledged write is in it, once, at its revision; a refused one is not; each read, and each refusal that speaks
+ * Each answer against the history (docs/concepts/protocol.md, Guarantees): an acknowledged write is in it, once, at its revision; a refused one is not; each read, and each refusal that speaks
  * of the object's state, was true at a revision between the newest that anybody had been told of before it was sent and the newest when it had ended. Searched are only
  * writes whose outcome is unknown: they may be there, at most once.
  */

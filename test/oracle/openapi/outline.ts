@@ -47,7 +47,7 @@ function operationDetails(document: Json, item: Json, operation: Json): Json {
 const spoken = (types: readonly string[] = [], isAboutObjects = true) =>
   types.filter((type) => !/protobuf|cbor/.test(type) && (isAboutObjects || !type.endsWith('yaml')));
 
-/** Without what differs on purpose (see docs/api.md), too. Properties may have any name. */
+/** Without what differs on purpose (see docs/reference/api.md), too. Properties may have any name. */
 function withoutTexts(value: unknown, isNames = false): any {
   if (Array.isArray(value)) return value.map((item) => withoutTexts(item));
   if (typeof value !== 'object' || value === null) return value;

@@ -1,4 +1,4 @@
-/** Rules of how readers follow the store (docs/protocol.md, Changes) that are taken out one at a time; the lives of hosts must notice. In the form of mutations.ts. */
+/** Rules of how readers follow the store (docs/concepts/protocol.md, Changes) that are taken out one at a time; the lives of hosts must notice. In the form of mutations.ts. */
 import type { Mutation } from '../mutations.js';
 
 const feed = 'runtime/views/change-feed.js';

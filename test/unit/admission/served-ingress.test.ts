@@ -25,7 +25,7 @@ test('whoever writes an Ingress hears what of it is not served', async (t) => {
   ]);
   await client.create('ingressclasses.networking.k8s.io', edgeClass(true));
   t.deepEqual(await warningsOf(anIngress('b')), [
-    'annotation nginx.ingress.kubernetes.io/server-snippet is not supported (docs/ingress-nginx.md)',
+    'annotation nginx.ingress.kubernetes.io/server-snippet is not supported (docs/guides/ingress-nginx.md)',
   ]);
   t.deepEqual(await warningsOf(anIngress('c', 'nginx')), [
     'no controller serves this Ingress: IngressClass "nginx" does not exist',

@@ -104,3 +104,14 @@ test('the installation commands name the current version', (t) => {
   const { version } = JSON.parse(read('package.json')) as { version: string };
   t.deepEqual([...new Set(read('docs/install/packages.md').match(/\d+\.\d+\.\d+/g))], [version]);
 });
+
+test('the error messages that the troubleshooting page quotes occur in the source', (t) => {
+  const source = namesOf(`{${shipped}}/**/*.ts`).map(read).join('\n');
+  const [, section] = read('docs/troubleshooting.md').split('## Error messages');
+  const messages = [...section!.matchAll(/^\| `([^`]+)`/gm)].map(([, message]) => message!);
+  t.true(messages.length > 10);
+  t.deepEqual(
+    messages.filter((message) => !source.includes(message)),
+    [],
+  );
+});
