@@ -19,7 +19,7 @@ export function flagsTakenByNpm(
       long && !ofNpm.includes(long) && environment[`npm_config_${long.slice(2).replaceAll('-', '_')}`] !== undefined,
   );
   if (flags.length === 0) return undefined;
-  const asked = flags.map(({ flags: text }) => text.replace(/^-\w, /, '')).join(' ');
+  const usage = flags.map(({ flags: text }) => text.replace(/^-\w, /, '')).join(' ');
   const taken = flags.map(({ long }) => long).join(' ');
-  return `npm consumed ${taken}: put -- before Troupe's flags, as in ${commandLine(command.name())} -- ${asked}`;
+  return `npm consumed ${taken}: put -- before Troupe's flags, as in ${commandLine(command.name())} -- ${usage}`;
 }

@@ -6,31 +6,31 @@ import { setStartCommand } from '../client/start-command.js';
 import { setGeneratedDirectory } from '../schemas/openapi/load.js';
 import { examples, commandLine } from '../server/process/command-line.js';
 import { troupeVersion } from '../server/process/version.js';
-import { folderName } from '../server/flags/shared-flags.js';
+import { parseDirectory } from '../server/flags/shared-flags.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
-import { addEdge } from './commands/edge/edge-command.js';
+import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
-import { addKeeper } from './commands/fleet/keeper-command.js';
+import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addRoles, addUp } from './commands/process-commands.js';
 import { addUsers } from './commands/users/user-commands.js';
-import { jsonOnly } from './flags/shared-flags.js';
+import { parseJsonFormat } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
-import { outlivesItsReader } from './left-reader.js';
+import { ignoreBrokenPipe } from './ignore-broken-pipe.js';
 
-const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
+const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
 await main(process.argv);
 
 async function main(argv: readonly string[]): Promise<void> {
-  for (const stream of [process.stdout, process.stderr]) outlivesItsReader(stream);
-  useCompileCache(buildFolder);
-  setGeneratedDirectory(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
+  for (const stream of [process.stdout, process.stderr]) ignoreBrokenPipe(stream);
+  useCompileCache(buildDirectory);
+  setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));
   const words = helpAsFlag(argv.slice(2));
   const [word = 'up', ...rest] = words;
@@ -57,7 +57,7 @@ async function commandFor(word: string, next?: string): Promise<Command> {
   );
   if (taken !== undefined) process.stderr.write(`troupe: ${taken}\n`);
   if (word.startsWith('-') || names.includes(word)) return program;
-  throw new Error((await import('./commands/completion/unknown-command.js')).whyUnknown(word, names, next));
+  throw new Error((await import('./commands/completion/unknown-command.js')).describeUnknownCommand(word, names, next));
 }
 
 /** For `up`, the other commands are not defined: that would add 2% to the startup time. */
@@ -75,20 +75,20 @@ function commandsFor(word: string): Command {
   addFleet(program);
   addClient(program);
   addRoles(program);
-  addKeeper(program);
-  addRights(program);
+  addFailoverManager(program);
+  addPermissions(program);
   addUsers(program);
   addAccess(program);
   addActors(program);
   addExplainPlacement(program);
   addNetwork(program);
-  addEdge(program);
+  addIngressProxy(program);
   addChaos(program);
   addAboutTroupe(program);
   return program;
 }
 
-function addRights(program: Command): void {
+function addPermissions(program: Command): void {
   program
     .command('rights')
     .description('Generate or update the NATS and Redis credentials and ACLs of a manually installed cluster')
@@ -118,7 +118,7 @@ function addDown(program: Command): void {
   program
     .command('down')
     .description('Stop a single-node cluster and remove its containers and network')
-    .option('--data <dir>', 'Data directory of the cluster', folderName, './.troupe')
+    .option('--data <dir>', 'Data directory of the cluster', parseDirectory, './.troupe')
     .option('--purge', "Also delete the cluster's data", false)
     .addOption(
       new Option('--keep-pods', 'Stop only Troupe; pods keep running and the next start adopts them').conflicts(
@@ -135,8 +135,8 @@ function addStatus(program: Command): void {
     .command('status')
     .description('List the clusters running on this machine')
     .option('--data <dir>', 'Show only the cluster in this data directory')
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
-    .action(async (options) => (await import('./commands/status/main.js')).status(options));
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .action(async (options) => (await import('./commands/status/main.js')).showStatus(options));
 }
 
 function addClient(program: Command): void {
@@ -153,7 +153,7 @@ function addAboutTroupe(program: Command): void {
     .description('Print a shell completion script')
     .addArgument(new Argument('<shell>', 'Shell to generate the script for').choices(['bash', 'zsh', 'fish']))
     .addHelpText('after', '\nExamples:\n  source <(troupe completion bash)\n  troupe completion fish | source\n')
-    .action(async (shell) => (await import('./commands/completion/main.js')).completion(shell, program));
+    .action(async (shell) => (await import('./commands/completion/main.js')).printCompletion(shell, program));
   program
     .command('version')
     .description('Print the versions of Troupe, the Kubernetes API and Node.js')

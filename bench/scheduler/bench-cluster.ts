@@ -8,7 +8,7 @@ import path from 'node:path';
 import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
-import { actorTypes } from '../../server/wiring/cluster-parts.js';
+import { actorTypes } from '../../server/wiring/cluster-actors.js';
 import type { AskingClient } from '../../runtime/writes/asking-client.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { SystemClock } from '../../runtime/process/clock.js';

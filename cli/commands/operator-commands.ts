@@ -1,18 +1,18 @@
 /** Defines the inspection commands `troupe actors` and `troupe explain-placement`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../server/process/command-line.js';
-import { asOperator, jsonOnly } from '../flags/shared-flags.js';
+import { withOperatorFlags, parseJsonFormat } from '../flags/shared-flags.js';
 
 export function addActors(program: Command): void {
-  asOperator(program.command('actors'))
+  withOperatorFlags(program.command('actors'))
     .description('List hosts with their shards and actors, or show one actor')
-    .argument('[show]', 'The keyword "show", followed by an address', showOnly)
+    .argument('[show]', 'The keyword "show", followed by an address', parseShowKeyword)
     .argument(
       '[address]',
       'Actor address, e.g. pods/default/web-0, bidder/pool-1, node-link/node-1, or a controller name',
     )
     .option('--shards', 'List each shard with its owner and epoch', false)
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',
       examples('actors', ['--bus nats://127.0.0.1:4222', 'show pods/default/web-0 --bus nats://127.0.0.1:4222']),
@@ -33,7 +33,7 @@ export function addExplainPlacement(program: Command): void {
     .option('-n, --namespace <name>', 'Namespace (default: from the kubeconfig)')
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
     .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',
       `\nShows the scheduling auction: the bids with their scores, which nodes declined and why, and what\nwould have to change. A bound pod is evaluated as if it were not scheduled yet. Its original auction\nis shown too if it is among the last 2,048 (with at most 16,384 pods in total) and the auctioneer\nhas not moved to another host since.\n${examples('explain-placement', ['web-0', 'web-0 -n shop -o json', 'daemonset/logs'])}`,
@@ -41,7 +41,7 @@ export function addExplainPlacement(program: Command): void {
     .action(async (pod, options) => (await import('./explain-placement/main.js')).explainPlacement(pod, options));
 }
 
-function showOnly(text: string): string {
+function parseShowKeyword(text: string): string {
   if (text !== 'show') throw new InvalidArgumentError('Use "troupe actors" or "troupe actors show ADDRESS".');
   return text;
 }

@@ -7,7 +7,9 @@ export function addUp(program: Command): void {
 }
 
 export function addRoles(program: Command): void {
-  defineHost(program).action(async (options) => (await import('../../server/cluster/host.js')).host(options));
-  defineGateway(program).action(async (options) => (await import('../../server/cluster/gateway.js')).gateway(options));
-  defineNode(program).action(async (options) => (await import('../../server/cluster/node.js')).node(options));
+  defineHost(program).action(async (options) => (await import('../../server/cluster/host.js')).runHost(options));
+  defineGateway(program).action(async (options) =>
+    (await import('../../server/cluster/gateway.js')).runGateway(options),
+  );
+  defineNode(program).action(async (options) => (await import('../../server/cluster/node.js')).runNode(options));
 }

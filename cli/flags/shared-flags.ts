@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 
 /** Adds the flags with which an administrator's command connects to NATS. */
-export function asOperator(command: Command): Command {
+export function withOperatorFlags(command: Command): Command {
   return command
     .option('--bus <url>', 'Comma-separated NATS URLs: nats://[USER@]HOST:4222')
     .option('--cluster <name>', 'Cluster name in NATS', 'troupe')
@@ -13,7 +13,7 @@ export function asOperator(command: Command): Command {
     .option('--ca-file <file>', 'CA certificate for NATS over TLS (tls://…)');
 }
 
-export function jsonOnly(text: string): string {
+export function parseJsonFormat(text: string): string {
   if (text !== 'json') throw new InvalidArgumentError('The only supported format is json.');
   return text;
 }

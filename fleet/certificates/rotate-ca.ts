@@ -9,9 +9,9 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { hasFailoverManagers } from '../../schemas/fleet/machines.js';
-import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../../server/cluster/follow-authority.js';
+import { CA_POLL_MS, CA_RECORD } from '../../server/cluster/ca-watcher.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { type EncryptionOptions, encryptionOf } from '../../server/control-plane/encryption.js';
+import { type EncryptionOptions, loadEncryption } from '../../server/control-plane/encryption.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { encryptionConfigOf } from '../supervisor/process-specs.js';
 import { type StoreAccess, type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
@@ -25,7 +25,7 @@ const ROTATION_FORMAT = 2;
  * Covers three polls: a host signs the admin certificate, a gateway writes it to its kubeconfig, and the machine's
  * supervisor publishes that.
  */
-const propagationMs = 3.5 * AUTHORITY_LOOK_MS;
+const propagationMs = 3.5 * CA_POLL_MS;
 
 /** `data` and `kubeconfig` are inherited from `troupe certs`. */
 export interface RotateOptions extends StoreOptions, EncryptionOptions {
@@ -43,7 +43,7 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
   await assertCanRotate(access, step);
   const ports = processPorts(silentLogger, new Progress());
   const after = await withRecords(access, options, ports, async (store) => {
-    const bytes = await store.getRecord(AUTHORITY_RECORD);
+    const bytes = await store.getRecord(CA_RECORD);
     if (!bytes) throw new Error(`cluster ${access.cluster} has no CA yet: start a host first`);
     const kept: KeptAuthority = JSON.parse(Buffer.from(bytes).toString());
     if (step === undefined) return kept;
@@ -55,7 +55,7 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
     const changed = applyRotationStep(kept, () =>
       datedCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports),
     );
-    await store.putRecord(AUTHORITY_RECORD, Buffer.from(JSON.stringify(changed)));
+    await store.putRecord(CA_RECORD, Buffer.from(JSON.stringify(changed)));
     await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(propagationMs));
     return changed;
   });
@@ -81,7 +81,7 @@ async function withRecords<T>(
   ports: ProcessPorts,
   work: (store: RedisStore) => Promise<T>,
 ): Promise<T> {
-  const encryption = await encryptionOf({
+  const encryption = await loadEncryption({
     encryptionConfig:
       options.encryptionConfig ?? (access.fleet && encryptionConfigOf(new FleetDirectory(options.fleet))),
   });
@@ -91,7 +91,7 @@ async function withRecords<T>(
   const clear = await RedisStore.open({ ...access, ...ports, incarnation: 'rotate-ca~1', durability });
   let store = clear;
   try {
-    store = await encryption.before(clear, ports);
+    store = await encryption.wrap(clear, ports);
     return await work(store);
   } finally {
     await store.close();

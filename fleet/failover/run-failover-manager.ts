@@ -7,9 +7,9 @@ import type { AddressName, VirtualIps } from './virtual-ips.js';
 import { FailoverManager } from './failover-manager.js';
 import { failoverTimings } from './failover-timings.js';
 import { RedisStoreServer } from './redis-store-server.js';
-import { livesUntilSignal } from '../../server/cluster/process-life.js';
+import { runUntilSignal } from '../../server/cluster/process-lifecycle.js';
 import { type ControlPlaneNode, localControlPlaneNode, type VirtualIp } from '../../schemas/fleet/machines.js';
-import type { Life } from '../../server/process/process-ports.js';
+import type { ProcessContext } from '../../server/process/process-ports.js';
 import { ApiProbe } from './api-probe.js';
 import { FleetFile } from './fleet-file.js';
 import { restoreResets, suppressResets } from './suppress-resets.js';
@@ -21,12 +21,10 @@ export interface FailoverManagerOptions {
 }
 
 export function runFailoverManager({ fleet, data }: FailoverManagerOptions): Promise<void> {
-  return livesUntilSignal('keeper', data, (life) =>
-    manageFailover(new FleetFile(fleet, life.clock, life.logger), life),
-  );
+  return runUntilSignal('keeper', data, (life) => manageFailover(new FleetFile(fleet, life.clock, life.logger), life));
 }
 
-async function manageFailover(file: FleetFile, { clock, logger, progress, ends }: Life): Promise<void> {
+async function manageFailover(file: FleetFile, { clock, logger, progress, cleanups }: ProcessContext): Promise<void> {
   const { machine, ports, storeAddress, apiAddress } = file.fleet;
   const own = localControlPlaneNode(file.fleet);
   if (!own) throw new Error(`${machine} is a worker node: the failover manager runs only on control-plane nodes`);
@@ -42,7 +40,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, ends }
         'failed to suppress TCP resets: connections may be refused briefly when the API moves',
       ),
     );
-    ends.push(() => restoreResets().catch(() => {}));
+    cleanups.push(() => restoreResets().catch(() => {}));
   }
   const running = new FailoverManager({
     me: machine,
@@ -56,7 +54,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, ends }
     logger,
   });
   const finished = running.run();
-  ends.push(async () => {
+  cleanups.push(async () => {
     running.stop();
     await finished;
     server.close();

@@ -12,7 +12,7 @@ import { commandLine } from '../../server/process/command-line.js';
 import { settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
-import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
+import { parseServiceRangeFlag } from '../../server/control-plane/service-ranges.js';
 import { checkSettings } from '../settings/check-settings.js';
 import { hashCaKey, ensureFleetCertificates } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -115,7 +115,7 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   await startMachine({ ...options, progress }, true);
   const token = await createInitialToken(folder, fleet, ports);
   if (options.kubeconfigMerge)
-    await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
+    await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(folder.kubeconfig, progress);
   process.stdout.write(
     `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${folder.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`,
   );
@@ -132,8 +132,8 @@ function withAuthorizationMode(flags: SettingFlags, { authorizationMode: mode }:
 
 /** Throws if the Service range overlaps a network of this machine, as the first host would at startup. */
 async function checkServiceRange({ flags }: SettingValues): Promise<void> {
-  const requested = askedServiceRanges(flags['--service-cidr']?.at(-1))?.range;
-  if (requested !== undefined) await chooseServiceRange({ asked: requested, progress: { say: () => {} } });
+  const requested = parseServiceRangeFlag(flags['--service-cidr']?.at(-1))?.range;
+  if (requested !== undefined) await chooseServiceRange({ requested: requested, progress: { say: () => {} } });
 }
 
 /** The port of `--api`. Throws one line for an address or a port that a fleet cannot use. */

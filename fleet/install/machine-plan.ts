@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { enginePrograms, onPath } from '../../server/node/docker-engine.js';
+import { engineExecutables, onPath } from '../../server/node/docker-engine.js';
 import { userExists } from '../supervisor/launcher.js';
 import { dataDirectoryProblem, entriesIn, mountOf } from '../../server/process/machine-directories.js';
 import { type InstallManifest, readInstallManifest } from '../state/install-manifest.js';
@@ -38,7 +38,7 @@ export interface PlanOptions {
 const packagesOf = {
   control: { 'redis-server': 'redis-server', 'nats-server': 'nats-server' },
   voter: { 'etcd-server': 'etcd' },
-  docker: enginePrograms,
+  docker: engineExecutables,
 };
 const memoryMinBytes = 500_000_000;
 

@@ -3,14 +3,14 @@
  * only causes a warning, because Debian 12 has no newer one.
  */
 import { spawnSync } from 'node:child_process';
-import { programOnPath } from '../../server/node/docker-engine.js';
+import { findExecutable } from '../../server/node/docker-engine.js';
 
 const FIRST_FIXED_VERSION = '2.9.17';
 const TIMEOUT_MS = 5_000;
 
 /** The output of `nats-server --version`. Empty if it fails to run, which its startup reports more clearly. */
 export function natsVersion(): string {
-  const program = programOnPath('nats-server') ?? 'nats-server';
+  const program = findExecutable('nats-server') ?? 'nats-server';
   return spawnSync(program, ['--version'], { encoding: 'utf8', timeout: TIMEOUT_MS }).stdout ?? '';
 }
 

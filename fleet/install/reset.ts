@@ -3,12 +3,12 @@ import { existsSync, lstatSync, realpathSync, rmdirSync, rmSync } from 'node:fs'
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { commandLine } from '../../server/process/command-line.js';
-import { isClusterFolder } from '../../server/node/data-folder.js';
+import { isDataDirectory } from '../../server/node/data-directory.js';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { takeDown } from '../../server/lifecycle/down.js';
-import { removeSaying } from '../../server/lifecycle/kubeconfig-removal.js';
+import { removeAndReport } from '../../server/lifecycle/kubeconfig-removal.js';
 import { Progress } from '../../server/process/progress.js';
-import { agreed, isAnybodyThere } from '../../server/process/question.js';
+import { confirm, isInteractive } from '../../server/process/prompt.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -49,11 +49,11 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const loses = hasStore ? `all objects of cluster ${fleet.cluster}` : "this machine's pods and volumes";
   if (!yes) {
     const question = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}. Continue?`;
-    if (!isAnybodyThere()) throw new Error(`reset would delete ${loses}: pass --yes to confirm`);
-    if (!(await agreed(question, false))) return progress.say('No changes were made.');
+    if (!isInteractive()) throw new Error(`reset would delete ${loses}: pass --yes to confirm`);
+    if (!(await confirm(question, false))) return progress.say('No changes were made.');
   }
   process.chdir('/'); // The current directory may be about to be deleted.
-  if (existsSync(folder.kubeconfig)) await removeSaying(folder.kubeconfig, progress);
+  if (existsSync(folder.kubeconfig)) await removeAndReport(folder.kubeconfig, progress);
   const problems = await removeInstalled(made, folder.directory, progress);
   if (problems.length > 0)
     throw new Error(
@@ -114,7 +114,7 @@ async function removeData(
   if (!existsSync(data)) return [];
   await attempt('stop the processes', () => progress.step('Stopping the processes', () => stopMachineProcesses(data)));
   const node = path.join(data, 'node');
-  const hasRun = existsSync(node) && isClusterFolder(node);
+  const hasRun = existsSync(node) && isDataDirectory(node);
   const isNodeDown =
     !hasRun || (await attempt('remove the pods', () => takeDown({ data: node, purge: true, yes: true }, progress)));
   // Keep the agent's state, by which a retry finds the containers, but delete its key.

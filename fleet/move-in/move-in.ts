@@ -10,14 +10,14 @@ import { claimedVolumes } from '../../node-agent/volumes/volume-folders.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import { commandLine, shownPath } from '../../server/process/command-line.js';
-import { programOnPath } from '../../server/node/docker-engine.js';
+import { commandLine, displayPath } from '../../server/process/command-line.js';
+import { findExecutable } from '../../server/node/docker-engine.js';
 import { down } from '../../server/lifecycle/down.js';
 import { createFleet, buildFleetConfig, type InitOptions } from '../install/init.js';
 import { emptyDirectory } from '../../server/process/machine-directories.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import type { Progress } from '../../server/process/progress.js';
-import { askedServiceRanges, keptServiceRange } from '../../server/control-plane/service-ranges.js';
+import { parseServiceRangeFlag, loadServiceRange } from '../../server/control-plane/service-ranges.js';
 import { fillRedis } from './fill-redis.js';
 import { findMigrationProblems } from './migration-rules.js';
 import { createMigrationRewrite } from './migration-rewrite.js';
@@ -32,8 +32,8 @@ const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-use
 
 export function migrateToFleet(from: string, options: InitOptions): Promise<void> {
   return withOldCluster(from, async (old) => {
-    const requestedRange = askedServiceRanges(options.settings?.['--service-cidr']?.at(-1))?.range;
-    if (!old.facts.isEncrypted) await keptServiceRange(old.store, requestedRange);
+    const requestedRange = parseServiceRangeFlag(options.settings?.['--service-cidr']?.at(-1))?.range;
+    if (!old.facts.isEncrypted) await loadServiceRange(old.store, requestedRange);
     const { node, apiPort, authorizationMode } = old.facts;
     const fresh = buildFleetConfig({
       ...options,
@@ -49,7 +49,7 @@ export function migrateToFleet(from: string, options: InitOptions): Promise<void
     const isStarted = from === atBoot.folder && existsSync(atBoot.link);
     return createFleet(fleet, options, {
       problems: [
-        ...findMigrationProblems(old.facts, nodes).map((problem) => `${shownPath(from)}: ${problem}`),
+        ...findMigrationProblems(old.facts, nodes).map((problem) => `${displayPath(from)}: ${problem}`),
         ...(isStarted
           ? [`the cluster in ${from} would also start at the next boot: run \`systemctl disable troupe\``]
           : []),
@@ -62,7 +62,7 @@ export function migrateToFleet(from: string, options: InitOptions): Promise<void
 
 function noticeOf({ folder, isOpen }: OldClusterInfo): string {
   const open = `\nWarning: authorization is off, so every authenticated user and every pod has full access. See docs/security/rbac.md to enable RBAC.`;
-  return `The objects, keys and volumes in ${shownPath(folder)} will be migrated, and their pods restarted.${isOpen ? open : ''}`;
+  return `The objects, keys and volumes in ${displayPath(folder)} will be migrated, and their pods restarted.${isOpen ? open : ''}`;
 }
 
 async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[], progress: Progress): Promise<void> {
@@ -72,7 +72,7 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
   await down({ data: folder, purge: false, yes: false });
   const [oldVolumes, volumesFolder] = [path.join(folder, claimedVolumes), path.join(data, 'node', claimedVolumes)];
   const volumes = new Set(existsSync(oldVolumes) ? readdirSync(oldVolumes) : []);
-  const executable = programOnPath('redis-server') ?? 'redis-server';
+  const executable = findExecutable('redis-server') ?? 'redis-server';
   const redis = { executable, directory: path.join(data, 'redis'), port: ports.redis, cluster };
   makeFolder(data, 0o711);
   try {

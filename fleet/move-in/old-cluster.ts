@@ -11,14 +11,14 @@ import { isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js'
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { commandLine, dataFlag, shownPath } from '../../server/process/command-line.js';
-import { type KeptMachine, keptMachine } from '../../server/node/kept-machine.js';
+import { commandLine, dataFlag, displayPath } from '../../server/process/command-line.js';
+import { type PersistedMachine, readPersistedMachine } from '../../server/node/persisted-machine.js';
 import { machineName } from '../../server/node/machine.js';
 import { POLICIES_RECORD } from '../../server/control-plane/policy-switch.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { isSimulated } from './migration-rewrite.js';
 
-export interface OldClusterInfo extends Pick<KeptMachine, 'apiPort' | 'authorizationMode'> {
+export interface OldClusterInfo extends Pick<PersistedMachine, 'apiPort' | 'authorizationMode'> {
   readonly folder: string;
   /** The node that ran its containers. Absent if all nodes were simulated. */
   readonly node?: string | undefined;
@@ -39,11 +39,11 @@ export async function withOldCluster<T>(folder: string, work: (old: OldCluster) 
   const file = path.join(folder, 'store', 'data.mdb');
   if (!existsSync(file))
     throw new Error(
-      `${shownPath(folder)} has no store that this user can read: --from must be the data directory of \`${commandLine('up')}\``,
+      `${displayPath(folder)} has no store that this user can read: --from must be the data directory of \`${commandLine('up')}\``,
     );
   if (runningCluster(folder))
     throw new Error(
-      `the cluster in ${shownPath(folder)} is running: stop it with \`${commandLine('down', dataFlag(folder))}\``,
+      `the cluster in ${displayPath(folder)} is running: stop it with \`${commandLine('down', dataFlag(folder))}\``,
     );
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-move-'));
   try {
@@ -63,7 +63,7 @@ export async function withOldCluster<T>(folder: string, work: (old: OldCluster) 
 }
 
 async function inspectCluster(folder: string, store: LmdbStore): Promise<OldClusterInfo> {
-  const { apiPort, authorizationMode } = keptMachine(folder) ?? {};
+  const { apiPort, authorizationMode } = readPersistedMachine(folder) ?? {};
   const kept = { folder, apiPort, authorizationMode };
   if (await isEncrypted(store)) return { ...kept, isEncrypted: true, hasIdlePolicies: false, isOpen: false };
   const real = (await objectsOf(store, 'nodes')).filter((node) => !isSimulated(node)).map(({ metadata }) => metadata);

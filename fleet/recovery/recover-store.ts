@@ -10,7 +10,7 @@ import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../sc
 import { commandLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { Progress } from '../../server/process/progress.js';
-import { agreed, isAnybodyThere } from '../../server/process/question.js';
+import { confirm, isInteractive } from '../../server/process/prompt.js';
 import { withOwnAddress } from './address-change.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { restartMachine } from '../install/machine-lifecycle.js';
@@ -55,8 +55,8 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
     `${lost.join(' and ')} ${lost.length > 1 ? 'are' : 'is'} not responding.\n${missing}.\n${fleet.machine} will continue with this data as the only control-plane node. ${others.join(' and ')} must never start again with the old data: run \`${commandLine('reset')}\` there first.`,
   );
   if (!yes) {
-    if (!isAnybodyThere()) throw new Error('no changes were made: pass --yes to confirm the recovery');
-    if (!(await agreed(`Continue with ${fleet.machine} as the only control-plane node?`, false)))
+    if (!isInteractive()) throw new Error('no changes were made: pass --yes to confirm the recovery');
+    if (!(await confirm(`Continue with ${fleet.machine} as the only control-plane node?`, false)))
       return progress.say('No changes were made.');
   }
   await restartMachine(folder, progress, () =>

@@ -10,24 +10,24 @@ import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../..
 import { forbiddenNodeLabels } from '../../schemas/kinds/core/node-labels.js';
 import { overlaps, parseIpRange } from '../../schemas/go/ip-address.js';
 import { dns1123Subdomain } from '../../schemas/meta/names.js';
-import { openGates } from '../../server/api/api-gates.js';
-import { waitMsIn } from '../../server/audit/audit-webhook.js';
+import { loadAccessControls } from '../../server/api/access-controls.js';
+import { parseBatchMaxWaitMs } from '../../server/audit/audit-webhook.js';
 import { durationMs } from '../../server/process/durations.js';
 import type { GatewayOptions } from '../../server/cluster/gateway.js';
 import type { HostOptions } from '../../server/cluster/host.js';
 import type { NodeOptions } from '../../server/cluster/node.js';
-import { type BalancerPoolFlag, balancerPoolIn } from '../../server/flags/balancer-pool-flag.js';
-import { nodeGraceIn } from '../../server/flags/node-grace-flag.js';
+import { type BalancerPoolFlag, parseBalancerFlags } from '../../server/flags/balancer-pool-flag.js';
+import { parseNodeGraceMs } from '../../server/flags/node-grace-flag.js';
 import { CONTROL_PLANE_LABEL, type NodeLabels } from '../../server/flags/node-registration-flags.js';
-import { podRangesIn } from '../../server/flags/pod-range-flags.js';
+import { parsePodRangeFlags } from '../../server/flags/pod-range-flags.js';
 import { processCommands, type ProcessRole } from './setting-flags.js';
 import { readCredentialProviders } from '../../server/node/credential-provider-config.js';
-import { encryptionOf } from '../../server/control-plane/encryption.js';
-import { endAll, type Life, processPorts } from '../../server/process/process-ports.js';
+import { loadEncryption } from '../../server/control-plane/encryption.js';
+import { runCleanups, type ProcessContext, processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
-import { reservedIn } from '../../server/node/reserved-resources.js';
-import { schedulingOf } from '../../server/control-plane/scheduler-config.js';
-import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
+import { parseSystemReserved } from '../../server/node/reserved-resources.js';
+import { loadSchedulerConfiguration } from '../../server/control-plane/scheduler-config.js';
+import { parseServiceRangeFlag } from '../../server/control-plane/service-ranges.js';
 import { processSettings } from './process-settings.js';
 
 /** Throws an Error that names the flag. `typed` are the flags as the user gave them, for the file names in messages. */
@@ -35,7 +35,7 @@ export async function checkSettings(settings: SettingValues, typed: SettingFlags
   if (Buffer.byteLength(JSON.stringify(settings)) > SETTINGS_BYTES_MAX)
     throw new Error(`the settings and their files are larger than ${SETTINGS_BYTES_MAX} bytes`);
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-settings-'));
-  const life: Life = { ...processPorts(silentLogger, new Progress()), dataFolder: directory, ends: [] };
+  const life: ProcessContext = { ...processPorts(silentLogger, new Progress()), dataFolder: directory, cleanups: [] };
   try {
     await checkHost(parseAs('host', settings, directory));
     await checkGateway(parseAs('gateway', settings, directory), life);
@@ -47,7 +47,7 @@ export async function checkSettings(settings: SettingValues, typed: SettingFlags
         message = message.split(`${directory}/${name}`).join(typed[flag]?.[index] ?? `(the stored ${flag})`);
     throw new Error(message);
   } finally {
-    await endAll(life.ends);
+    await runCleanups(life.cleanups);
     rmSync(directory, { recursive: true });
   }
 }
@@ -63,18 +63,18 @@ function parseAs<T>(role: ProcessRole, settings: SettingValues, directory: strin
 }
 
 async function checkHost(options: HostOptions & BalancerPoolFlag): Promise<void> {
-  schedulingOf(options);
-  balancerPoolIn(options);
-  nodeGraceIn(options);
-  await encryptionOf(options);
-  const [pods, services] = [podRangesIn(options), askedServiceRanges(options.serviceCidr)];
+  loadSchedulerConfiguration(options);
+  parseBalancerFlags(options);
+  parseNodeGraceMs(options);
+  await loadEncryption(options);
+  const [pods, services] = [parsePodRangeFlags(options), parseServiceRangeFlag(options.serviceCidr)];
   if (pods && services && overlaps(pods.cluster, parseIpRange(services.range)!))
     throw new Error(
       `--cluster-cidr ${options.clusterCidr ?? '(the default)'} overlaps --service-cidr ${services.range}`,
     );
 }
 
-async function checkGateway(options: GatewayOptions, life: Life): Promise<void> {
+async function checkGateway(options: GatewayOptions, life: ProcessContext): Promise<void> {
   const { auditLogPath: log, apiserverCertExtraSans: names } = options;
   if (log !== undefined && (log !== path.basename(log) || !/^.+\.log$/.test(log)))
     throw new Error(
@@ -83,15 +83,15 @@ async function checkGateway(options: GatewayOptions, life: Life): Promise<void> 
   for (const name of names?.split(',').map((one) => one.trim()) ?? [])
     if (isIP(name) === 0 && dns1123Subdomain(name.toLowerCase().replace(/^\*\./, '')).length > 0)
       throw new Error(`--apiserver-cert-extra-sans: ${JSON.stringify(name)} is neither a DNS name nor an IP address`);
-  if (options.auditWebhookBatchMaxWait !== undefined) waitMsIn(options.auditWebhookBatchMaxWait);
-  await openGates({ ...options, auditLogPath: log && path.join(life.dataFolder, log) }, life);
+  if (options.auditWebhookBatchMaxWait !== undefined) parseBatchMaxWaitMs(options.auditWebhookBatchMaxWait);
+  await loadAccessControls({ ...options, auditLogPath: log && path.join(life.dataFolder, log) }, life);
 }
 
 function checkNode(options: NodeOptions): void {
   const { imageCredentialProviderConfig: config, imageCredentialProviderBinDir: programs } = options;
   if (config !== undefined || programs !== undefined) readCredentialProviders(config, programs);
   if (options.dnsUpstream !== undefined) upstreamChoice(options.dnsUpstream);
-  if (options.systemReserved !== undefined) reservedIn(options.systemReserved);
+  if (options.systemReserved !== undefined) parseSystemReserved(options.systemReserved);
   if (options.evictionHard !== undefined) thresholdsIn(options.evictionHard);
   if (options.shutdownGracePeriod !== undefined) durationMs(options.shutdownGracePeriod);
   checkLabels(options.nodeLabels ?? {});

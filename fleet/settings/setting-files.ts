@@ -7,7 +7,7 @@ import path from 'node:path';
 import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
-import { webhookConnection } from '../../server/webhooks/webhook-connection.js';
+import { readWebhookConnection } from '../../server/webhooks/webhook-connection.js';
 import { settingCatalog } from './setting-flags.js';
 import { DIRECTORY_PLACEHOLDER, storedFileName } from './process-settings.js';
 
@@ -70,7 +70,7 @@ function embedReferences(file: string, store: Store, isPluginFile = false): stri
 /** Returns a kubeconfig with its certificates and token inlined. */
 function inlineKubeconfig(file: string): string {
   readBounded(file);
-  const { url, tls, token } = webhookConnection(file, ['https:', 'http:']);
+  const { url, tls, token } = readWebhookConnection(file, ['https:', 'http:']);
   const data = (text: unknown) => (typeof text === 'string' ? Buffer.from(text).toString('base64') : undefined);
   const isInsecure = tls.rejectUnauthorized === false;
   const cluster = { server: url, 'certificate-authority-data': data(tls.ca), 'insecure-skip-tls-verify': isInsecure };

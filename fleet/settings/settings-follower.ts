@@ -4,7 +4,7 @@ import { localControlPlaneNode, servesApi } from '../../schemas/fleet/machines.j
 import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { processRoles, settingCatalog } from './setting-flags.js';
-import type { Life } from '../../server/process/process-ports.js';
+import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
 import { readTold } from '../state/told.js';
@@ -19,15 +19,15 @@ export class SettingsFollower {
 
   constructor(
     private readonly folder: FleetDirectory,
-    private readonly life: Pick<Life, 'clock' | 'logger' | 'ends'>,
+    private readonly life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
     /** Restarts the processes whose arguments or files have changed. */
     private readonly apply: () => Promise<void>,
   ) {}
 
   /** Waits briefly for a first response, so that a machine that missed a change does not start with old settings. */
   async start(): Promise<void> {
-    const { clock, ends } = this.life;
-    ends.push(() => {
+    const { clock, cleanups } = this.life;
+    cleanups.push(() => {
       this.#isStopped = true;
     });
     await Promise.race([this.#poll(), sleep(clock, firstAnswerMs)]);

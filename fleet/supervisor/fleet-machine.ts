@@ -17,10 +17,10 @@ import {
   servesApi,
   storeHost,
 } from '../../schemas/fleet/machines.js';
-import { AUTHORITY_LOOK_MS } from '../../server/cluster/follow-authority.js';
+import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { machineAddress } from '../../server/process/machine-address.js';
-import type { Life } from '../../server/process/process-ports.js';
+import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
 import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-ca.js';
@@ -53,7 +53,7 @@ export class FleetMachine {
     private readonly folder: FleetDirectory,
     private readonly supervisor: Supervisor,
     private readonly runtime: string | undefined,
-    private readonly life: Life,
+    private readonly life: ProcessContext,
   ) {
     this.#fleet = folder.read();
     this.#machines = localControlPlaneNode(this.#fleet) ? folder.readMachines() : [];
@@ -62,7 +62,7 @@ export class FleetMachine {
   /** Resolves when the machine's processes have been started. */
   async start(): Promise<void> {
     const { life, folder } = this;
-    life.ends.push(async () => {
+    life.cleanups.push(async () => {
       this.#isStopping = true;
       await this.#queue;
       await this.supervisor.stop();
@@ -75,7 +75,7 @@ export class FleetMachine {
     const settings = new SettingsFollower(folder, life, () => this.#reconcile());
     await settings.start();
     await this.#reconcile();
-    life.ends.push(eachDay(life.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
+    life.cleanups.push(eachDay(life.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
     if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = life;
@@ -83,7 +83,7 @@ export class FleetMachine {
     const records = <T>(work: (kept: FleetRecords) => Promise<T>) => this.#withRecords(work);
     this.#joinServer = new JoinServer({ folder, fleet: () => this.#fleet, records, joined, settings, clock, logger });
     await this.#joinServer.start();
-    life.ends.push(() => this.#joinServer?.stop());
+    life.cleanups.push(() => this.#joinServer?.stop());
     void this.#watchRecords();
     void this.#watchKubeconfig();
   }
@@ -137,7 +137,7 @@ export class FleetMachine {
   /** The node agent is restarted whenever the list of servers changes. Its pods keep running. */
   async #watchControlPlane(): Promise<void> {
     const stop = new AbortController();
-    this.life.ends.push(() => stop.abort());
+    this.life.cleanups.push(() => stop.abort());
     while (!stop.signal.aborted) {
       try {
         await nextControlPlaneChange(this.folder, this.life, stop.signal);
@@ -193,7 +193,7 @@ export class FleetMachine {
   async #watchKubeconfig(): Promise<void> {
     const own = path.join(this.#fleet.data, 'gateway', 'admin.kubeconfig');
     while (!this.#isStopping) {
-      await sleep(this.life.clock, AUTHORITY_LOOK_MS / 2);
+      await sleep(this.life.clock, CA_POLL_MS / 2);
       try {
         if (servesApi(this.#fleet) && existsSync(own)) this.#publishKubeconfig(own);
       } catch (error) {

@@ -13,7 +13,7 @@ import {
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { CONTROL_PLANE_LABEL } from '../../server/flags/node-registration-flags.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
-import { programOnPath } from '../../server/node/docker-engine.js';
+import { findExecutable } from '../../server/node/docker-engine.js';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { keyFilesOf } from '../state/own-keys.js';
@@ -88,7 +88,7 @@ function natsSpec(folder: FleetDirectory, fleet: Fleet, machines: readonly Machi
   const own = path.join(fleet.data, 'nats');
   return {
     name: 'nats',
-    command: programOnPath('nats-server') ?? 'nats-server',
+    command: findExecutable('nats-server') ?? 'nats-server',
     args: ['--config', path.join(own, 'nats.conf')],
     user: serviceUsers.nats,
     files: { ...certificateFiles(folder), 'nats.conf': natsConfig(fleet, machines, own) },
@@ -108,7 +108,7 @@ function redisSpec(folder: FleetDirectory, fleet: Fleet, machines: readonly Mach
   const reloadCommands = ['ACL LOAD', ...sets.map(([name, value]) => `CONFIG SET ${name} ${value}`)].join('\\n');
   return {
     name: 'redis',
-    command: programOnPath('redis-server') ?? 'redis-server',
+    command: findExecutable('redis-server') ?? 'redis-server',
     args: [path.join(own, 'redis.conf')],
     user: serviceUsers.redis,
     files: {
@@ -133,7 +133,7 @@ function etcdSpec(folder: FleetDirectory, fleet: Fleet): ProcessSpec {
   };
   return {
     name: 'voter',
-    command: programOnPath('etcd') ?? 'etcd',
+    command: findExecutable('etcd') ?? 'etcd',
     args: ['--config-file', path.join(own, 'voter.json')],
     user: serviceUsers.voter,
     files: {

@@ -4,7 +4,7 @@
  */
 import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { livesUntilSignal } from '../../server/cluster/process-life.js';
+import { runUntilSignal } from '../../server/cluster/process-lifecycle.js';
 import { keepOutputRotated } from '../../server/process/log-rotation.js';
 import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -34,9 +34,9 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
   const own = path.join(data, 'machine');
   const other = runningCluster(own);
   if (other) throw new Error(`Troupe is already running on this machine (process ${other.pid})`);
-  return livesUntilSignal('machine', own, async (life) => {
+  return runUntilSignal('machine', own, async (life) => {
     writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
-    life.ends.push(() => removeRunFile(own));
+    life.cleanups.push(() => removeRunFile(own));
     keepOutputRotated([path.join(data, 'run.log')]);
     const told = new ToldFile(data);
     const say = (line: string) => {

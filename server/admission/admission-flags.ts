@@ -8,13 +8,13 @@ export interface AdmissionFlags {
 }
 
 /** Returns undefined if no admission flag is set. Throws an Error with one line per problem. */
-export async function plugInChoiceIn(flags: AdmissionFlags): Promise<PlugInChoice | undefined> {
-  if (Object.values(admissionFlagsIn(flags)).every((flag) => flag === undefined)) return undefined;
-  return (await import('./chosen-plug-ins.js')).chosenPlugIns(flags);
+export async function loadPluginSelection(flags: AdmissionFlags): Promise<PlugInChoice | undefined> {
+  if (Object.values(admissionFlagValues(flags)).every((flag) => flag === undefined)) return undefined;
+  return (await import('./select-plugins.js')).selectPlugins(flags);
 }
 
 /** Maps each flag's name to its value, which is undefined if the flag was not given. */
-export const admissionFlagsIn = (flags: AdmissionFlags): Readonly<Record<string, string | undefined>> => ({
+export const admissionFlagValues = (flags: AdmissionFlags): Readonly<Record<string, string | undefined>> => ({
   '--enable-admission-plugins': flags.enableAdmissionPlugins,
   '--disable-admission-plugins': flags.disableAdmissionPlugins,
   '--admission-control-config-file': flags.admissionControlConfigFile,

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import type { Timer } from '../../runtime/process/clock.js';
 import { apiServiceObjects, readyEndpointsOf } from '../../schemas/kinds/core/api-service-objects.js';
 import type { BootstrapConfig } from '../../schemas/kinds/core/bootstrap-objects.js';
-import type { KeeperParts } from '../control-plane/object-keeper.js';
+import type { ReconcilerDependencies } from '../control-plane/object-reconciler.js';
 
 const CHECK_EVERY_MS = 5_000;
 const CONNECT_TIMEOUT_MS = 3_000;
@@ -29,11 +29,11 @@ const acceptsConnections: Probe = (host, port) =>
 
 /** Does nothing for a gateway that pods cannot reach. Returns the function that stops it. */
 export function reconcileApiEndpoints(
-  parts: Omit<KeeperParts, 'turn'>,
+  deps: Omit<ReconcilerDependencies, 'turn'>,
   facts: BootstrapConfig,
   probe = acceptsConnections,
 ): () => void {
-  const { caches, clock, logger, ensure } = parts;
+  const { caches, clock, logger, ensure } = deps;
   const own = readyEndpointsOf(apiServiceObjects(facts)[1]);
   const [ownAddress] = own.addresses;
   if (ownAddress === undefined) return () => {};

@@ -7,8 +7,8 @@ const nextPortsTried = 20;
  * An explicitly requested port is the only candidate. Otherwise the last port used comes first, because copies of the
  * kubeconfig contain it, and 0 (any free port) comes last.
  */
-export function apiPortsOf(asked: number | undefined, lastPort: number | undefined): readonly number[] {
-  if (asked !== undefined) return [asked];
+export function apiPortsOf(requested: number | undefined, lastPort: number | undefined): readonly number[] {
+  if (requested !== undefined) return [requested];
   const usual = Array.from({ length: nextPortsTried }, (_, i) => defaultPort + i);
   return [...new Set([lastPort ?? defaultPort, ...usual, 0])];
 }

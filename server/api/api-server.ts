@@ -26,17 +26,17 @@ import { ProcessRights } from '../../admission/permissions/process-rights.js';
 import { RefusalBook } from '../../runtime/writes/refusal-book.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
-import type { ApiGates } from './api-gates.js';
+import type { AccessControls } from './access-controls.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { joinHostPort, localHostOf } from '../../schemas/addresses/listen-address.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { reconcileApiEndpoints } from './api-endpoint-reconciler.js';
-import { type ApiServiceKeeper, keepApiService } from './api-service-keeper.js';
+import { type ApiServiceReconciler, reconcileApiService } from './api-service-reconciler.js';
 import type { Authorization } from '../auth/authorization.js';
-import { keepFlowControl } from './flow-control-keeper.js';
+import { reconcileFlowControl } from './flow-control-reconciler.js';
 import { addressForPods } from '../process/machine-address.js';
 import { PodAwards } from './pod-awards.js';
-import type { Ends } from '../process/process-ports.js';
+import type { Cleanups } from '../process/process-ports.js';
 import { type ServedApi, tlsOf } from '../auth/served-certificates.js';
 import { troupeVersion } from '../process/version.js';
 import type { Wiring } from '../wiring/wiring.js';
@@ -68,17 +68,17 @@ export interface ApiAccess {
   readonly certificates: ClusterCertificates;
   readonly healthChecks?: readonly HealthCheck[];
   readonly authorization?: Authorization | undefined;
-  readonly gates?: ApiGates;
+  readonly controls?: AccessControls;
 }
 
 /** Creates the server without starting it. */
 export function apiServer(wiring: Wiring, access: ApiAccess): GatewayServer {
-  const { certificates, authorization, gates } = access;
+  const { certificates, authorization, controls } = access;
   const roles = authorization?.authorizer;
-  const authorizer = roles && gates?.authorizers ? gates.authorizers(roles, authorization.nodes) : roles;
+  const authorizer = roles && controls?.authorizers ? controls.authorizers(roles, authorization.nodes) : roles;
   wiring.get(ProcessRights).follow(authorizer ?? new AllowAuthenticated());
   const { bus, clock } = wiring.ports;
-  const others = new BootstrapTokens(wiring.get(TypeCaches), clock, gates?.issued);
+  const others = new BootstrapTokens(wiring.get(TypeCaches), clock, controls?.issued);
   const tokens = new TokenChain(access.tokens, others);
   const proxy = new HttpProxy(bus);
   const fairness = new Fairness({ ...wiring.ports, caches: wiring.get(TypeCaches) });
@@ -92,7 +92,7 @@ export function apiServer(wiring: Wiring, access: ApiAccess): GatewayServer {
   const parts = apiOptions(wiring);
   const offered = new OfferedTypes(parts);
   const options = { ...parts, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
-  const { audited, anonymous, proxies } = gates ?? {};
+  const { audited, anonymous, proxies } = controls ?? {};
   return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
 }
 
@@ -110,8 +110,8 @@ export interface ApiFacts extends ApiAccess {
 export async function serveApi(
   wiring: Wiring,
   facts: ApiFacts,
-  ends: Ends,
-): Promise<ServedApi & { server: GatewayServer; port: number; apiService: ApiServiceKeeper }> {
+  ends: Cleanups,
+): Promise<ServedApi & { server: GatewayServer; port: number; apiService: ApiServiceReconciler }> {
   const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
   const server = apiServer(wiring, facts);
   await wiring.get(RemoteApis).start();
@@ -129,10 +129,10 @@ export async function serveApi(
   };
   const known = { caCertificatePem, serviceRange, serviceRange6, ...place };
   await ensure(bootstrapObjects(known));
-  const keeping = { ...wiring.ports, caches: wiring.get(TypeCaches), ensure };
-  const apiService = await keepApiService(keeping, known);
-  ends.push(() => apiService.stop(), await keepFlowControl(keeping));
-  if (!keeping.caches.isSoleWriter) ends.push(reconcileApiEndpoints(keeping, known));
+  const reconcilerDeps = { ...wiring.ports, caches: wiring.get(TypeCaches), ensure };
+  const apiService = await reconcileApiService(reconcilerDeps, known);
+  ends.push(() => apiService.stop(), await reconcileFlowControl(reconcilerDeps));
+  if (!reconcilerDeps.caches.isSoleWriter) ends.push(reconcileApiEndpoints(reconcilerDeps, known));
   return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
 }
 

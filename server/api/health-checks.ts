@@ -11,19 +11,19 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 /** Every cluster has this type, and it has few shards. */
 const TYPE = 'namespaces';
 
-interface Served {
+interface GatewayDependencies {
   readonly bus: Bus;
   readonly store: RedisStore;
   readonly caches: ResourceCaches;
 }
 
-export function gatewayChecks({ bus, store, caches }: Served): readonly HealthCheck[] {
+export function gatewayChecks({ bus, store, caches }: GatewayDependencies): readonly HealthCheck[] {
   const readyz = ['readyz'] as const;
   return [
     { name: 'etcd', endpoints: readyz, failure: () => (store.connected ? undefined : 'Redis is unavailable') },
     { name: 'bus', endpoints: readyz, failure: () => (bus.isConnected() ? undefined : 'NATS is unavailable') },
-    { name: 'store', endpoints: readyz, failure: () => whyUnread(store, caches) },
-    { name: 'hosts', endpoints: readyz, failure: () => whyUnhosted(store) },
+    { name: 'store', endpoints: readyz, failure: () => checkStoreReadable(store, caches) },
+    { name: 'hosts', endpoints: readyz, failure: () => checkHostRunning(store) },
     ...keyChecks(store),
   ];
 }
@@ -48,14 +48,14 @@ function keyChecks(store: SnapshotStore): readonly HealthCheck[] {
 }
 
 /** A reply from Redis is not enough, because it may have lost the cluster's data. */
-async function whyUnread(store: RedisStore, caches: ResourceCaches): Promise<string | undefined> {
+async function checkStoreReadable(store: RedisStore, caches: ResourceCaches): Promise<string | undefined> {
   if (!store.connected) return 'Redis is unavailable';
   await (await caches.of(TYPE)).fresh();
   return undefined;
 }
 
 /** One live host is enough: the others keep serving when one fails. */
-async function whyUnhosted(store: RedisStore): Promise<string | undefined> {
+async function checkHostRunning(store: RedisStore): Promise<string | undefined> {
   if (!store.connected) return undefined; // Reported by the `etcd` check.
   const slots = Array.from({ length: slotsOf(TYPE) }, (_, slot) => slot);
   const owners = await Promise.all(slots.map((slot) => store.owner(TYPE, slot)));

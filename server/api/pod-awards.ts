@@ -32,7 +32,7 @@ export class PodAwards implements PodBinder, PlacementExplainer {
   async bind({ key, uid, object }: CacheEntry, node: string, binding: AdmittedBinding): Promise<void> {
     const pod = object as Pod;
     const about = { group: '', resource: 'pods', name: pod.metadata.name };
-    const refused = whyUnbindable(pod);
+    const refused = findBindProblem(pod);
     if (refused) throw new ConflictError(about, refused);
     const auctioneer = this.directory.ref<AuctioneerProtocol>('auctioneer', 'main');
     const outcome = await auctioneer.bindOutside(
@@ -47,12 +47,12 @@ export class PodAwards implements PodBinder, PlacementExplainer {
     if (bound()?.spec.nodeName !== node) await cache.fresh();
     const now = bound();
     if (outcome.kind === 'gone' || (now?.metadata.uid === uid && now.spec.nodeName !== node)) {
-      throw new ConflictError(about, (now && whyUnbindable(now)) ?? `pod ${about.name} no longer exists`);
+      throw new ConflictError(about, (now && findBindProblem(now)) ?? `pod ${about.name} no longer exists`);
     }
   }
 }
 
-function whyUnbindable({ metadata: { name, deletionTimestamp }, spec }: Pod): string | undefined {
+function findBindProblem({ metadata: { name, deletionTimestamp }, spec }: Pod): string | undefined {
   if (deletionTimestamp) return `pod ${name} is being deleted, cannot be assigned to a host`;
   if (spec.nodeName) return `pod ${name} is already assigned to node ${JSON.stringify(spec.nodeName)}`;
   const { schedulingGates } = spec as { schedulingGates?: readonly unknown[] };

@@ -7,10 +7,10 @@ import type { GatewayServer } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { BootstrapConfig } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { listen } from './api-server.js';
-import type { ApiServiceKeeper } from './api-service-keeper.js';
+import type { ApiServiceReconciler } from './api-service-reconciler.js';
 import { tlsOf } from '../auth/served-certificates.js';
 
-const usualPort = 6443;
+const defaultPort = 6443;
 
 /** Resolves with the port, or with undefined if none could be opened. */
 export type OpenPodsApi = (address: string) => Promise<number | undefined>;
@@ -18,14 +18,14 @@ export type OpenPodsApi = (address: string) => Promise<number | undefined>;
 type Listener = NonNullable<BootstrapConfig['podListener']>;
 
 /** `publish` is called with the listener's address once it is open. */
-export const podsApiOf =
+export const createPodsApiOpener =
   (
     server: Pick<GatewayServer, 'serverForPods'>,
     logger: Logger,
     publish?: (listener: Listener) => Promise<void>,
   ): OpenPodsApi =>
   async (address) => {
-    const port = await listen(server.serverForPods(), address, [usualPort, 0]).catch((error: Error) => {
+    const port = await listen(server.serverForPods(), address, [defaultPort, 0]).catch((error: Error) => {
       logger.warn({ address, error: error.message }, 'failed to open the API listener for pods on this node');
       return undefined;
     });
@@ -44,7 +44,7 @@ export const podsApiOf =
  * and the first start issues the server's certificate before the address exists, so the certificate is checked again.
  */
 export async function publishPodListener(
-  api: { readonly server: Pick<GatewayServer, 'renewCertificates'>; readonly apiService: ApiServiceKeeper },
+  api: { readonly server: Pick<GatewayServer, 'renewCertificates'>; readonly apiService: ApiServiceReconciler },
   listener: Listener,
   ensureCertificates: () => Promise<ClusterCertificates>,
 ): Promise<void> {

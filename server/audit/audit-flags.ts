@@ -1,6 +1,6 @@
 /** Audit flags, named as in kube-apiserver. The audit code is loaded only if a policy is given. */
 import type { GatewayOptions } from '../../gateway/gateway-server.js';
-import type { Life } from '../process/process-ports.js';
+import type { ProcessContext } from '../process/process-ports.js';
 import type { WiringPorts } from '../wiring/wiring-ports.js';
 
 export interface AuditFlags {
@@ -19,20 +19,21 @@ export interface AuditFlags {
 
 export type Audit = Pick<GatewayOptions, 'audited'> & Pick<WiringPorts, 'auditedClient'>;
 
-export const policyOf = ({ auditPolicy, auditPolicyFile }: AuditFlags): string | undefined =>
+export const auditPolicyFileOf = ({ auditPolicy, auditPolicyFile }: AuditFlags): string | undefined =>
   auditPolicy ?? auditPolicyFile;
 
 /** Returns an empty object if auditing is off. Throws an Error with one line per problem. */
-export async function auditIn(flags: AuditFlags, life: Life): Promise<Audit> {
-  const policy = policyOf(flags);
+export async function loadAudit(flags: AuditFlags, life: ProcessContext): Promise<Audit> {
+  const policy = auditPolicyFileOf(flags);
   if (policy !== undefined) return (await import('./audit.js')).openAudit(policy, flags, life);
-  assertNoAuditPlace(flags);
+  assertNoAuditBackend(flags);
   return {};
 }
 
 /** Rejects an audit backend that is configured without a policy. */
-function assertNoAuditPlace({ auditLogPath, auditWebhookConfigFile }: AuditFlags): void {
-  const place =
+function assertNoAuditBackend({ auditLogPath, auditWebhookConfigFile }: AuditFlags): void {
+  const backendFlag =
     auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';
-  if (place) throw new Error(`${place} requires an audit policy: add --audit-policy FILE (see docs/security/audit.md)`);
+  if (backendFlag)
+    throw new Error(`${backendFlag} requires an audit policy: add --audit-policy FILE (see docs/security/audit.md)`);
 }

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { lossEvent } from '../../gateway/audit/audit-event.js';
 import type { AuditSink } from '../../gateway/audit/audited-request.js';
-import type { Life } from '../process/process-ports.js';
+import type { ProcessContext } from '../process/process-ports.js';
 import type { AuditFlags } from './audit-flags.js';
 import type { AuditLosses } from './audit-losses.js';
 import { RotatingFile } from '../process/rotating-file.js';
@@ -12,7 +12,7 @@ const MEGABYTE = 1024 * 1024;
 /** Throws if the file is not writable. */
 export async function openAuditLog(
   flags: AuditFlags,
-  { clock, random, dataFolder, ends }: Life,
+  { clock, random, dataFolder, cleanups }: ProcessContext,
   losses: AuditLosses,
 ): Promise<AuditSink> {
   const { auditLogPath = path.join(dataFolder, 'audit.log') } = flags;
@@ -21,11 +21,11 @@ export async function openAuditLog(
   const log = new RotatingFile(auditLogPath, limits, {
     clock,
     lossLine: (lines) => lossEvent(lines, random.uuid(), clock.now()),
-    lost: losses.of('log', auditLogPath),
+    lost: losses.reporterFor('log', auditLogPath),
   });
   await log.open().catch((error: Error) => {
     throw new Error(`--audit-log-path ${auditLogPath}: ${error.message}`);
   });
-  ends.push(() => log.close());
+  cleanups.push(() => log.close());
   return log;
 }

@@ -1,27 +1,27 @@
 /** Counts audit events that a backend dropped, for `/metrics`, and reports them in the process log. */
-import type { Life } from '../process/process-ports.js';
+import type { ProcessContext } from '../process/process-ports.js';
 
 /** Limits how often drops are logged, because a full disk would otherwise flood the process log too. */
-const COMPLAIN_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 /** The values of the `plugin` label in Kubernetes' audit metrics. */
 type Plugin = 'log' | 'webhook';
 
 export class AuditLosses {
   readonly #lost = new Map<Plugin, number>();
-  readonly #complainedMs = new Map<Plugin, number>();
+  readonly #lastLoggedMs = new Map<Plugin, number>();
 
-  constructor(private readonly life: Pick<Life, 'clock' | 'logger'>) {}
+  constructor(private readonly life: Pick<ProcessContext, 'clock' | 'logger'>) {}
 
   /** Returns the callback through which a backend reports dropped events. `place` is the backend's destination. */
-  of(plugin: Plugin, place: string): (events: number, why: Error) => void {
+  reporterFor(plugin: Plugin, place: string): (events: number, why: Error) => void {
     this.#lost.set(plugin, 0);
     return (events, { message: error }) => {
       const lost = this.#lost.get(plugin)! + events;
       this.#lost.set(plugin, lost);
       const now = this.life.clock.monotonic();
-      if (now - (this.#complainedMs.get(plugin) ?? Number.NEGATIVE_INFINITY) < COMPLAIN_MS) return;
-      this.#complainedMs.set(plugin, now);
+      if (now - (this.#lastLoggedMs.get(plugin) ?? Number.NEGATIVE_INFINITY) < LOG_INTERVAL_MS) return;
+      this.#lastLoggedMs.set(plugin, now);
       this.life.logger.error({ place, lost, error }, 'failed to write audit events, dropping them');
     };
   }

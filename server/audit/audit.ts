@@ -9,7 +9,7 @@ import type { AuditSink } from '../../gateway/audit/audited-request.js';
 import type { AuditPolicy } from '../../schemas/audit/audit-policy.js';
 import { parseAuditPolicy } from '../../schemas/audit/read-audit-policy.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
-import type { Life } from '../process/process-ports.js';
+import type { ProcessContext } from '../process/process-ports.js';
 import type { Audit, AuditFlags } from './audit-flags.js';
 import { openAuditLog } from './audit-log.js';
 import { AuditLosses } from './audit-losses.js';
@@ -27,7 +27,7 @@ export function readPolicy(file: string): AuditPolicy {
  * With a webhook, a log file is written only if `--audit-log-path` is set. Throws if the policy or a backend is
  * invalid.
  */
-export async function openAudit(file: string, flags: AuditFlags, life: Life): Promise<Audit> {
+export async function openAudit(file: string, flags: AuditFlags, life: ProcessContext): Promise<Audit> {
   const policy = readPolicy(file);
   const { auditLogPath, auditWebhookConfigFile } = flags;
   const losses = new AuditLosses(life);

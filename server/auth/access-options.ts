@@ -1,7 +1,7 @@
 /** Authentication, authorization, admission and audit flags of API servers, named as in kube-apiserver. */
-import { type AdmissionFlags, admissionFlagsIn } from '../admission/admission-flags.js';
-import { type AuditFlags, policyOf } from '../audit/audit-flags.js';
-import { type TokenFlags, tokenFlagsIn } from './token-flags.js';
+import { type AdmissionFlags, admissionFlagValues } from '../admission/admission-flags.js';
+import { type AuditFlags, auditPolicyFileOf } from '../audit/audit-flags.js';
+import { type TokenFlags, tokenFlagValues } from './token-flags.js';
 
 export interface AccessFlags extends AdmissionFlags, AuditFlags, TokenFlags {
   readonly authenticationConfig?: string;
@@ -19,9 +19,9 @@ export interface AccessFlags extends AdmissionFlags, AuditFlags, TokenFlags {
 }
 
 /** Maps each flag's name to its value, which is undefined if the flag was not given. */
-export function accessFlagsIn(flags: AccessFlags): Readonly<Record<string, string | number | undefined>> {
+export function accessFlagValues(flags: AccessFlags): Readonly<Record<string, string | number | undefined>> {
   return {
-    '--audit-policy': policyOf(flags),
+    '--audit-policy': auditPolicyFileOf(flags),
     '--audit-log-path': flags.auditLogPath,
     '--audit-log-maxage': flags.auditLogMaxage,
     '--audit-log-maxbackup': flags.auditLogMaxbackup,
@@ -42,8 +42,8 @@ export function accessFlagsIn(flags: AccessFlags): Readonly<Record<string, strin
     '--requestheader-uid-headers': flags.requestheaderUidHeaders,
     '--requestheader-group-headers': flags.requestheaderGroupHeaders,
     '--requestheader-extra-headers-prefix': flags.requestheaderExtraHeadersPrefix,
-    ...tokenFlagsIn(flags),
-    ...admissionFlagsIn(flags),
+    ...tokenFlagValues(flags),
+    ...admissionFlagValues(flags),
   };
 }
 

@@ -8,29 +8,35 @@ import { type AnonymousRules, parseAuthenticationConfiguration } from '../../sch
 import { parseJson } from '../../schemas/encoding/parse-json.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
-import type { Life } from '../process/process-ports.js';
-import { addressIn, noPods } from '../webhooks/direct-connection.js';
-import { followFile } from '../process/followed-file.js';
+import type { ProcessContext } from '../process/process-ports.js';
+import { parseDestination, noPodTunnels } from '../webhooks/direct-connection.js';
+import { watchConfigFile } from '../process/watch-config-file.js';
 
 /** Discovery documents and key sets are only a few kB. */
 const LIMITS = { timeoutMs: 10_000, answerBytesMax: 1_048_576 };
 
 const getJson: GetJson = async (url, ca) => {
-  const { status, body } = await httpsCall(noPods, { method: 'GET', url, to: addressIn(url), tls: { ca }, ...LIMITS });
+  const { status, body } = await httpsCall(noPodTunnels, {
+    method: 'GET',
+    url,
+    to: parseDestination(url),
+    tls: { ca },
+    ...LIMITS,
+  });
   if (status !== 200) throw new Error(`Get "${url}": status ${status}`);
   return parseJson(body).value;
 };
 
 /** Throws an Error that names the file, with one line per problem. */
-export async function authenticationOf(
+export async function loadAuthenticationConfig(
   file: string,
-  life: Pick<Life, 'clock' | 'logger' | 'ends'>,
+  life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
   ownIssuers: readonly string[] = [],
 ): Promise<{ readonly issued: TokenVerifier; readonly anonymous: AnonymousRules | undefined }> {
   let tokens: IssuedTokens | undefined;
   let anonymous: AnonymousRules | undefined;
   try {
-    await followFile(file, life, async (bytes, isFirst) => {
+    await watchConfigFile(file, life, async (bytes, isFirst) => {
       const rules = parseAuthenticationConfiguration(readSettings(bytes), [...ownIssuers, ISSUER]);
       if (isFirst) anonymous = rules.anonymous;
       else if (!deepEqual(anonymous, rules.anonymous))

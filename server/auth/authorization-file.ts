@@ -5,62 +5,66 @@ import { WebhookAuthorizer } from '../../gateway/access/webhook-authorizer.js';
 import type { AuthorizerRules } from '../../schemas/access/authorizer-rules.js';
 import { parseAuthorizationConfiguration } from '../../schemas/access/read-authorization.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
-import type { Life } from '../process/process-ports.js';
-import { followFile } from '../process/followed-file.js';
-import { reviewsBy } from '../webhooks/posted-reviews.js';
+import type { ProcessContext } from '../process/process-ports.js';
+import { watchConfigFile } from '../process/watch-config-file.js';
+import { createReviewPoster } from '../webhooks/webhook-poster.js';
 
 /** Has no opinion on any request. A request that no authorizer allows is denied. */
-const SILENT: Authorizer = {
+const NO_OPINION: Authorizer = {
   authorize: () => ({ allowed: false, reason: '' }),
   rulesFor: () => ({ resourceRules: [], nonResourceRules: [], incomplete: false }),
 };
 
 /** The authorizers that every API server has. */
-interface Own {
+interface BuiltInAuthorizers {
   readonly roles: Authorizer;
   readonly nodes: Authorizer;
 }
 
-function authorizerOf(rules: AuthorizerRules, own: Own, { clock, logger }: Pick<Life, 'clock' | 'logger'>) {
-  if (rules.type === 'RBAC') return own.roles;
-  if (rules.type === 'Node') return own.nodes;
+function authorizerOf(
+  rules: AuthorizerRules,
+  builtIn: BuiltInAuthorizers,
+  { clock, logger }: Pick<ProcessContext, 'clock' | 'logger'>,
+) {
+  if (rules.type === 'RBAC') return builtIn.roles;
+  if (rules.type === 'Node') return builtIn.nodes;
   if (rules.type === 'AlwaysAllow') return new AllowAuthenticated();
-  if (rules.type !== 'Webhook') return SILENT;
-  return new WebhookAuthorizer(rules, reviewsBy(rules.kubeconfig), clock, logger);
+  if (rules.type !== 'Webhook') return NO_OPINION;
+  return new WebhookAuthorizer(rules, createReviewPoster(rules.kubeconfig), clock, logger);
 }
 
 /**
  * Returns a function that builds the chain from the RBAC and Node authorizers. The chain follows changes to the file.
  * Throws an Error that names the file, with one line per problem.
  */
-export async function authorizersOf(
+export async function loadAuthorizationConfig(
   file: string,
-  life: Pick<Life, 'clock' | 'logger' | 'ends'>,
+  life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
 ): Promise<(roles: Authorizer, nodes: Authorizer) => Authorizer> {
   /** Replaced each time the file is loaded. */
-  let make = (_own: Own): Authorizer => SILENT;
+  let make = (_own: BuiltInAuthorizers): Authorizer => NO_OPINION;
   let version = 0;
-  let kept: readonly string[] = [];
+  let requiredTypes: readonly string[] = [];
   try {
-    await followFile(file, life, (bytes, isFirst) => {
+    await watchConfigFile(file, life, (bytes, isFirst) => {
       const rules = parseAuthorizationConfiguration(readSettings(bytes));
       const types = rules.flatMap(({ type }) => (type === 'Webhook' ? [] : type));
-      const missing = kept.filter((type) => !types.some((one) => one === type));
+      const missing = requiredTypes.filter((type) => !types.some((one) => one === type));
       if (missing.length > 0) throw new Error(`missing required types: [${missing.join(' ')}]`);
-      if (isFirst) kept = types.toSorted(); // Reloads must keep these, so that a typo locks nobody out.
-      const links = (own: Own) => rules.map((one) => authorizerOf(one, own, life));
-      links({ roles: SILENT, nodes: SILENT }); // A trial build reports invalid entries now.
-      make = (own) => new AuthorizerChain(links(own));
+      if (isFirst) requiredTypes = types.toSorted(); // Reloads must keep these, so that a typo locks nobody out.
+      const links = (builtIn: BuiltInAuthorizers) => rules.map((one) => authorizerOf(one, builtIn, life));
+      links({ roles: NO_OPINION, nodes: NO_OPINION }); // A trial build reports invalid entries now.
+      make = (builtIn) => new AuthorizerChain(links(builtIn));
       version++;
     });
   } catch (error) {
     throw new Error(`--authorization-config ${file}: ${(error as Error).message}`);
   }
   return (roles, nodes) => {
-    const own = { roles, nodes };
-    let made = { version, authorizer: make(own) };
+    const builtIn = { roles, nodes };
+    let made = { version, authorizer: make(builtIn) };
     const current = () => {
-      if (made.version !== version) made = { version, authorizer: make(own) };
+      if (made.version !== version) made = { version, authorizer: make(builtIn) };
       return made.authorizer;
     };
     return {

@@ -20,19 +20,19 @@ export interface Authorization {
   /**
    * False if every authenticated user has full access, as in clusters created by older versions. Valid after `follow`.
    */
-  readonly isClosed: boolean;
+  readonly isEnforced: boolean;
   /**
    * Starts watching roles and bindings. Call it before the first request. Idempotent. Throws ServiceUnavailableError.
    */
   follow(views: Views, refusals: RefusalBook): Promise<void>;
   /** Reports whether the default roles were created. */
-  rolesMade(areThere: boolean): void;
+  setRolesCreated(areThere: boolean): void;
 }
 
 /**
  * Returns undefined for AlwaysAllow. Without a mode, a setting stored in the cluster decides whether RBAC is enforced.
  */
-export async function authorizationOf(mode: AuthorizationMode | undefined): Promise<Authorization | undefined> {
+export async function createAuthorization(mode: AuthorizationMode | undefined): Promise<Authorization | undefined> {
   if (mode === 'AlwaysAllow') return undefined;
   const { RbacAuthorizer } = await import('../../gateway/access/rbac/rbac-authorizer.js');
   const { EnforcedRights } = await import('../../gateway/access/enforced-rights.js');
@@ -46,7 +46,7 @@ export async function authorizationOf(mode: AuthorizationMode | undefined): Prom
   const nodes = new LateNodes();
   const both = mode === 'RBAC' ? roles : new NodesAndRoles(nodes, roles);
   const rights = mode === undefined ? new EnforcedRights(both) : undefined;
-  const isClosed = () => rights?.areOn ?? true;
+  const isEnforced = () => rights?.areOn ?? true;
   const lateRoles = new LateRoles(rights ?? both);
   return {
     authorizer: lateRoles,
@@ -54,28 +54,28 @@ export async function authorizationOf(mode: AuthorizationMode | undefined): Prom
     plugIns: [new EscalationCheck(roles), new SignerCheck(roles), new SwitchGuard(roles)].map((plugIn) => ({
       name: plugIn.name,
       looksAt: (write) => plugIn.looksAt(write),
-      check: (request) => (isClosed() ? plugIn.check(request) : undefined),
+      check: (request) => (isEnforced() ? plugIn.check(request) : undefined),
     })),
     healthCheck: {
       name: 'poststarthook/rbac/bootstrap-roles',
       endpoints: ['readyz'],
       failure: () => (lateRoles.areThere ? undefined : 'not finished'),
     },
-    get isClosed() {
-      return isClosed();
+    get isEnforced() {
+      return isEnforced();
     },
     async follow(views, refusals) {
       nodes.follow(views);
       await Promise.all([roles.follow(views), rights?.follow(views, refusals)]);
     },
-    rolesMade: (areThere) => lateRoles.made(areThere),
+    setRolesCreated: (areThere) => lateRoles.made(areThere),
   };
 }
 
 /** Returns the warning that is printed at every start if RBAC is not enforced. */
-export function openNotice(authorization: Authorization | undefined): string | undefined {
+export function openAccessWarning(authorization: Authorization | undefined): string | undefined {
   if (!authorization)
     return 'Warning: with --authorization-mode=AlwaysAllow, every authenticated user and every pod has full access. Use RBAC to restrict it.';
-  if (authorization.isClosed) return undefined;
+  if (authorization.isEnforced) return undefined;
   return `Warning: this cluster was created by an older version, so every authenticated user and every pod has full access. Run \`${commandLine('access', ['enforce'])}\` to enforce RBAC.`;
 }

@@ -10,24 +10,24 @@ import type { Wiring } from '../wiring/wiring.js';
 const LEEWAY_MS = 60_000;
 
 /** When each object stops validating tokens. Cached by entry, because every request with a token checks it. */
-const ends = new WeakMap<CacheEntry, number>();
+const expiries = new WeakMap<CacheEntry, number>();
 
-function endMs(entry: CacheEntry): number {
-  const known = ends.get(entry);
+function expiryMs(entry: CacheEntry): number {
+  const known = expiries.get(entry);
   if (known !== undefined) return known;
   const { deletionTimestamp } = entry.object.metadata;
   const end = deletionTimestamp ? Date.parse(deletionTimestamp) + LEEWAY_MS : Number.POSITIVE_INFINITY;
-  ends.set(entry, end);
+  expiries.set(entry, end);
   return end;
 }
 
-export function boundObjects(wiring: Wiring): StillThere {
+export function createBoundObjectCheck(wiring: Wiring): StillThere {
   const caches = wiring.get(TypeCaches);
   const { clock } = wiring.ports;
   const use = new SecretTokenUse(wiring.clientFor('gateway'), clock);
   return async (type, namespace, name, uid) => {
     const entry = (await caches.of(type)).get(keyOf(namespace, name));
-    if (entry?.uid !== uid || clock.now() > endMs(entry)) return false;
+    if (entry?.uid !== uid || clock.now() > expiryMs(entry)) return false;
     return type !== 'secrets' || use.allows(entry);
   };
 }

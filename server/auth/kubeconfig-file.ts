@@ -26,7 +26,7 @@ export function writeKubeconfig(
   { ca, admin }: Pick<ClusterCertificates, 'ca' | 'admin'>,
 ): string {
   const file = path.join(dataFolder, 'admin.kubeconfig');
-  const facts = { server: url, caPem: trustedPem(ca), user: admin, name: cluster ?? nameOfFolder(dataFolder) };
+  const facts = { server: url, caPem: trustedPem(ca), user: admin, name: cluster ?? clusterNameOf(dataFolder) };
   if (!existsSync(file) || !leadsTo(readFileSync(file, 'utf8'), facts))
     writeFileAtomicSync(file, kubeconfig(facts), 0o600);
   chmodSync(file, 0o600);
@@ -37,7 +37,7 @@ export function writeKubeconfig(
  * Derives a context name, so that several clusters fit in one kubeconfig: `troupe` for `.troupe`, `hundred` for
  * `/tmp/hundred`.
  */
-export function nameOfFolder(dataFolder: string): string {
+export function clusterNameOf(dataFolder: string): string {
   const name = path.basename(dataFolder).replaceAll(/[\s!-,/:-@[-^`{-~]+/g, '-');
   return name.replaceAll(/^[._-]+|-+$/g, '') || defaultName;
 }

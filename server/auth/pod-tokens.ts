@@ -10,11 +10,11 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import { keyOf } from '../../schemas/meta/object.js';
 
-type Asked = Parameters<TokenIssuer['issue']>[0] | Parameters<SecretTokens['issue']>[0];
+type IssueRequest = Parameters<TokenIssuer['issue']>[0] | Parameters<SecretTokens['issue']>[0];
 
 export function podTokens(tokens: ServiceAccountTokens, caches: ResourceCaches): TokenIssuer & SecretTokens {
   return {
-    async issue({ namespace, serviceAccount, ...rest }: Asked) {
+    async issue({ namespace, serviceAccount, ...rest }: IssueRequest) {
       const entry = (await caches.of('serviceaccounts')).get(keyOf(namespace, serviceAccount));
       if (!entry) throw new NotFoundError({ group: '', resource: 'serviceaccounts', name: serviceAccount });
       const node = 'nodeName' in rest ? await nodeClaim(rest.nodeName, caches) : undefined;

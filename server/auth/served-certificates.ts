@@ -18,7 +18,7 @@ interface Process {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly dataFolder: string;
-  readonly ends: (() => void)[];
+  readonly cleanups: (() => void)[];
 }
 
 export function tlsOf({ server, ca }: ClusterCertificates): TlsFiles {
@@ -26,12 +26,16 @@ export function tlsOf({ server, ca }: ClusterCertificates): TlsFiles {
 }
 
 /** Triggers renewals in addition to the daily one. `areValid` reports whether the certificates in use are valid now. */
-export type AlsoWhen = (renew: () => Promise<void>, areValid: () => boolean) => void;
+export type RenewalTrigger = (renew: () => Promise<void>, areValid: () => boolean) => void;
 
 const VALIDITY_CHECK_MS = 5_000;
 
 /** Renews within seconds after the clock was set to a time at which the certificates in use are not valid. */
-export function whenInvalid({ clock, logger, ends }: Pick<Process, 'clock' | 'logger' | 'ends'>): AlsoWhen {
+export function whenInvalid({
+  clock,
+  logger,
+  cleanups,
+}: Pick<Process, 'clock' | 'logger' | 'cleanups'>): RenewalTrigger {
   return (renew, areValid) => {
     const schedule = (): Timer =>
       clock.after(VALIDITY_CHECK_MS, () => {
@@ -40,30 +44,30 @@ export function whenInvalid({ clock, logger, ends }: Pick<Process, 'clock' | 'lo
         renew().catch((error: Error) => logger.warn({ error: error.message }, 'failed to renew certificates'));
       });
     let timer = schedule();
-    ends.push(() => timer.cancel());
+    cleanups.push(() => timer.cancel());
   };
 }
 
 /** Checks daily and renews certificates that expire soon. Calls `changed` with the new ones. */
 export function followCertificates(
   certificates: ClusterCertificates,
-  { clock, logger, ends }: Pick<Process, 'clock' | 'logger' | 'ends'>,
+  { clock, logger, cleanups }: Pick<Process, 'clock' | 'logger' | 'cleanups'>,
   changed: (next: ClusterCertificates) => unknown = () => {},
-  alsoWhen?: AlsoWhen,
+  trigger?: RenewalTrigger,
 ): void {
   let current = certificates;
   let periods = periodsOf(current);
-  const look = async () => {
+  const renew = async () => {
     const next = await current.renewed();
     if (!isSame(next, current)) await changed(next);
     current = next;
     periods = periodsOf(next);
   };
   const end = eachDay(clock, () => {
-    look().catch((error: Error) => logger.warn({ error: error.message }, 'failed to renew certificates'));
+    renew().catch((error: Error) => logger.warn({ error: error.message }, 'failed to renew certificates'));
   });
-  ends.push(end);
-  alsoWhen?.(look, () => periods.every((period) => isValidAt(period, clock.now())));
+  cleanups.push(end);
+  trigger?.(renew, () => periods.every((period) => isValidAt(period, clock.now())));
 }
 
 const periodsOf = ({ ca, server, admin }: ClusterCertificates) =>
@@ -73,7 +77,7 @@ const periodsOf = ({ ca, server, admin }: ClusterCertificates) =>
  * Writes the admin kubeconfig and returns its path. After each renewal, rewrites it and installs the new serving
  * certificate.
  */
-export function keepCertificates(served: ServedApi, process: Process, alsoWhen?: AlsoWhen): string {
+export function maintainCertificates(served: ServedApi, process: Process, trigger?: RenewalTrigger): string {
   const { server, certificates } = served;
   followCertificates(
     certificates,
@@ -82,7 +86,7 @@ export function keepCertificates(served: ServedApi, process: Process, alsoWhen?:
       server.renewCertificates(tlsOf(next));
       writeKubeconfig(process.dataFolder, served, next);
     },
-    alsoWhen,
+    trigger,
   );
   return writeKubeconfig(process.dataFolder, served, certificates);
 }

@@ -13,7 +13,7 @@ export interface TokenFlags {
 }
 
 /** Maps each flag's name to its value, which is undefined if the flag was not given. */
-export const tokenFlagsIn = (flags: TokenFlags): Readonly<Record<string, string | undefined>> => ({
+export const tokenFlagValues = (flags: TokenFlags): Readonly<Record<string, string | undefined>> => ({
   '--service-account-issuer': flags.serviceAccountIssuer?.join(','),
   '--service-account-signing-key-file': flags.serviceAccountSigningKeyFile,
   '--service-account-key-file': flags.serviceAccountKeyFile?.join(','),
@@ -22,7 +22,7 @@ export const tokenFlagsIn = (flags: TokenFlags): Readonly<Record<string, string 
 });
 
 /** Returns undefined if no token flag is set. Throws a one-line Error. */
-export async function tokenRulesIn(flags: TokenFlags): Promise<TokenRules | undefined> {
-  if (Object.values(tokenFlagsIn(flags)).every((flag) => flag === undefined)) return undefined;
-  return (await import('./token-keys.js')).tokenRules(flags);
+export async function loadTokenRules(flags: TokenFlags): Promise<TokenRules | undefined> {
+  if (Object.values(tokenFlagValues(flags)).every((flag) => flag === undefined)) return undefined;
+  return (await import('./token-keys.js')).parseTokenRules(flags);
 }

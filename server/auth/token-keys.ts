@@ -9,7 +9,7 @@ import type { TokenFlags } from './token-flags.js';
 const BLOCK = /-----BEGIN [A-Z ]+-----[^-]*-----END [A-Z ]+-----/g;
 
 /** Throws an Error that names the flag and the file. */
-function keysIn(flag: string, file: string, read: (pem: string) => KeyObject): readonly KeyObject[] {
+function readKeys(flag: string, file: string, read: (pem: string) => KeyObject): readonly KeyObject[] {
   try {
     const keys = (readFileSync(file, 'utf8').match(BLOCK) ?? []).map(read);
     if (keys.length === 0) throw new Error('no PEM-encoded key found');
@@ -28,7 +28,7 @@ function checkUrl(flag: string, text: string, protocols?: readonly string[]): vo
 
 const [HOUR_SECONDS, SECONDS_MAX] = [3_600, 2 ** 32];
 
-function secondsIn(text: string): number {
+function parseMaxExpirationSeconds(text: string): number {
   const seconds = Number(parseDuration(text)?.nanos ?? 0n) / 1e9;
   if (seconds >= HOUR_SECONDS && seconds <= SECONDS_MAX) return Math.floor(seconds);
   throw new Error(
@@ -37,7 +37,7 @@ function secondsIn(text: string): number {
 }
 
 /** Throws a one-line Error if a flag is invalid. */
-export function tokenRules(flags: TokenFlags): TokenRules {
+export function parseTokenRules(flags: TokenFlags): TokenRules {
   const { serviceAccountIssuer: issuers = [], serviceAccountJwksUri: keysUrl } = flags;
   const { serviceAccountMaxTokenExpiration: longest } = flags;
   const { serviceAccountSigningKeyFile: signing, serviceAccountKeyFile: known } = flags;
@@ -46,9 +46,9 @@ export function tokenRules(flags: TokenFlags): TokenRules {
   return {
     issuers,
     keysUrl,
-    secondsMax: longest === undefined ? undefined : secondsIn(longest),
+    secondsMax: longest === undefined ? undefined : parseMaxExpirationSeconds(longest),
     signer:
-      signing === undefined ? undefined : keysIn('--service-account-signing-key-file', signing, createPrivateKey)[0],
-    verifiers: known?.flatMap((file) => keysIn('--service-account-key-file', file, createPublicKey)),
+      signing === undefined ? undefined : readKeys('--service-account-signing-key-file', signing, createPrivateKey)[0],
+    verifiers: known?.flatMap((file) => readKeys('--service-account-key-file', file, createPublicKey)),
   };
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { TokenVerifier } from '../../gateway/access/authenticator.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import type { AnonymousRules } from '../../schemas/access/read-authentication.js';
-import type { Life } from '../process/process-ports.js';
+import type { ProcessContext } from '../process/process-ports.js';
 import type { AccessFlags } from './access-options.js';
 
 export interface TokenSources {
@@ -12,29 +12,29 @@ export interface TokenSources {
   readonly anonymous?: AnonymousRules | undefined;
 }
 
-const KEPT = '2m0s';
+const DEFAULT_CACHE_TTL = '2m0s';
 
 /** Throws an Error with one line per problem if a configuration file is invalid. */
-export async function tokenSources(flags: AccessFlags, life: Life): Promise<TokenSources> {
+export async function loadTokenSources(flags: AccessFlags, life: ProcessContext): Promise<TokenSources> {
   const { tokenAuthFile, authenticationConfig, authenticationTokenWebhookConfigFile } = flags;
-  const listed = tokenAuthFile === undefined ? undefined : await listedIn(tokenAuthFile);
+  const listed = tokenAuthFile === undefined ? undefined : await loadTokenFile(tokenAuthFile);
   const configured =
     authenticationConfig === undefined
       ? undefined
-      : await (await import('./authentication-file.js')).authenticationOf(
+      : await (await import('./authentication-file.js')).loadAuthenticationConfig(
           authenticationConfig,
           life,
           flags.serviceAccountIssuer,
         );
-  const asked =
+  const webhook =
     authenticationTokenWebhookConfigFile === undefined
       ? undefined
-      : await reviewedBy(authenticationTokenWebhookConfigFile, flags, life);
-  const all = [listed, configured?.issued, asked].flatMap((one) => one ?? []);
-  return { issued: all.length > 0 ? inTurn(all) : undefined, anonymous: configured?.anonymous };
+      : await createWebhookVerifier(authenticationTokenWebhookConfigFile, flags, life);
+  const all = [listed, configured?.issued, webhook].flatMap((one) => one ?? []);
+  return { issued: all.length > 0 ? chainVerifiers(all) : undefined, anonymous: configured?.anonymous };
 }
 
-const inTurn = (verifiers: readonly TokenVerifier[]): TokenVerifier => ({
+const chainVerifiers = (verifiers: readonly TokenVerifier[]): TokenVerifier => ({
   async verify(token) {
     for (const verifier of verifiers) {
       const user = await verifier.verify(token);
@@ -44,7 +44,7 @@ const inTurn = (verifiers: readonly TokenVerifier[]): TokenVerifier => ({
   },
 });
 
-async function listedIn(file: string): Promise<TokenVerifier> {
+async function loadTokenFile(file: string): Promise<TokenVerifier> {
   const { ListedTokens } = await import('../../gateway/access/listed-tokens.js');
   try {
     return new ListedTokens(readFileSync(file, 'utf8'));
@@ -53,17 +53,21 @@ async function listedIn(file: string): Promise<TokenVerifier> {
   }
 }
 
-async function reviewedBy(file: string, flags: AccessFlags, { clock, logger }: Life): Promise<TokenVerifier> {
+async function createWebhookVerifier(
+  file: string,
+  flags: AccessFlags,
+  { clock, logger }: ProcessContext,
+): Promise<TokenVerifier> {
   const { authenticationTokenWebhookVersion: version = 'v1beta1' } = flags;
-  const { authenticationTokenWebhookCacheTtl: kept = KEPT } = flags;
-  const duration = parseDuration(kept);
+  const { authenticationTokenWebhookCacheTtl: cacheTtl = DEFAULT_CACHE_TTL } = flags;
+  const duration = parseDuration(cacheTtl);
   if (!duration)
-    throw new Error(`--authentication-token-webhook-cache-ttl ${kept}: must be a duration, such as 30s or 2m`);
+    throw new Error(`--authentication-token-webhook-cache-ttl ${cacheTtl}: must be a duration, such as 30s or 2m`);
   const { WebhookTokens } = await import('../../gateway/access/webhook-tokens.js');
-  const { reviewsBy } = await import('../webhooks/posted-reviews.js');
+  const { createReviewPoster } = await import('../webhooks/webhook-poster.js');
   try {
     const rules = { version, keptMs: Number(duration.nanos / 1_000_000n) };
-    return new WebhookTokens(rules, reviewsBy(file), clock, logger);
+    return new WebhookTokens(rules, createReviewPoster(file), clock, logger);
   } catch (error) {
     throw new Error(`--authentication-token-webhook-config-file ${file}: ${(error as Error).message}`);
   }

@@ -8,7 +8,7 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Random } from '../../runtime/process/random.js';
 
 /** Returns the stored ID, generating one on the first start. */
-export function keptAgentId(dataFolder: string, cluster: string, random: Random): string {
+export function ensureAgentId(dataFolder: string, cluster: string, random: Random): string {
   const file = path.join(dataFolder, 'cluster-id');
   if (existsSync(file)) return readFileSync(file, 'utf8').trim();
   const id = `${cluster}-${random.uuid()}`;

@@ -6,25 +6,30 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { AccessFlags } from '../auth/access-options.js';
-import { openGates } from '../api/api-gates.js';
-import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/authorization.js';
+import { loadAccessControls } from '../api/access-controls.js';
+import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
 import { knownClusterId } from '../node/cluster-id.js';
-import type { EdgeFlag } from '../control-plane/edge-switch.js';
-import type { Life } from '../process/process-ports.js';
+import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
+import type { ProcessContext } from '../process/process-ports.js';
 import type { BalancerPoolFlag } from '../flags/balancer-pool-flag.js';
 import type { NodeGraceFlag } from '../flags/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../node/machine.js';
-import { type NetworkSwitch, networkSwitch } from '../node/machine-network.js';
-import { nodePortsOf } from '../api/node-port.js';
-import { podsApiOf } from '../api/pods-api.js';
-import { askedServiceRanges } from '../control-plane/service-ranges.js';
-import { keptAgentId } from './agent-id.js';
+import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
+import { createKubeletPortOpener } from '../api/kubelet-port.js';
+import { createPodsApiOpener } from '../api/pods-api.js';
+import { parseServiceRangeFlag } from '../control-plane/service-ranges.js';
+import { ensureAgentId } from './agent-id.js';
 import { startApi } from './gateway.js';
 import { type ServiceRangeFlag, startHostProcess } from './host.js';
-import { newLife } from './process-life.js';
+import { createProcessContext } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 
-export interface AllInOneOptions extends ClusterOptions, BalancerPoolFlag, NodeGraceFlag, EdgeFlag, ServiceRangeFlag {
+export interface AllInOneOptions
+  extends ClusterOptions,
+    BalancerPoolFlag,
+    NodeGraceFlag,
+    IngressProxyFlag,
+    ServiceRangeFlag {
   readonly api: { readonly host: string; readonly ports: readonly number[] };
   readonly machine: MachineOptions;
   readonly scheduler?: SchedulerConfiguration | undefined;
@@ -44,45 +49,45 @@ export interface AllInOne {
 
 /** Throws BusUnusableError, StoreUnusableError, SettingsError or ListenError, after stopping whatever was started. */
 export async function startAllInOne(options: AllInOneOptions, dataFolder: string): Promise<AllInOne> {
-  const { life, end } = newLife('troupe', dataFolder);
+  const { life, end } = createProcessContext('troupe', dataFolder);
   try {
-    return { ...(await started(options, life)), stop: end };
+    return { ...(await startComponents(options, life)), stop: end };
   } catch (error) {
     await end();
     throw error;
   }
 }
 
-async function started(options: AllInOneOptions, life: Life): Promise<Omit<AllInOne, 'stop'>> {
-  const gates = await openGates(options.access ?? {}, life);
-  const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
-  const { plugInChoice, tokenRules, auditedClient } = gates;
+async function startComponents(options: AllInOneOptions, life: ProcessContext): Promise<Omit<AllInOne, 'stop'>> {
+  const controls = await loadAccessControls(options.access ?? {}, life);
+  const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
+  const { plugInChoice, tokenRules, auditedClient } = controls;
   const hosting = { ...life, plugIns: authorization?.plugIns, plugInChoice, tokenRules, auditedClient };
   const { scheduler, cluster } = options;
-  const serviceRange6 = askedServiceRanges(options.serviceCidr)?.range6;
-  const { wiring, ...authority } = await startHostProcess(options, processName(options), hosting, scheduler, true);
+  const serviceRange6 = parseServiceRangeFlag(options.serviceCidr)?.range6;
+  const { wiring, ...hostState } = await startHostProcess(options, processName(options), hosting, scheduler, true);
   const { server, ...served } = await startApi(
     wiring,
-    { ...authority, ...options.api, cluster, serviceRange6, authorization, gates },
+    { ...hostState, ...options.api, cluster, serviceRange6, authorization, controls },
     life,
   );
-  const network = networkSwitch(life.dataFolder, options.network, knownClusterId(life.dataFolder) === undefined);
-  const clusterId = keptAgentId(life.dataFolder, options.cluster, life.random);
+  const network = resolveNetworkSwitch(life.dataFolder, options.network, knownClusterId(life.dataFolder) === undefined);
+  const clusterId = ensureAgentId(life.dataFolder, options.cluster, life.random);
   const { bus } = wiring.ports;
-  const openPort = nodePortsOf(server, life.logger);
-  const openPodsApi = authorization?.isClosed ? podsApiOf(server, life.logger) : undefined;
+  const openPort = createKubeletPortOpener(server, life.logger);
+  const openPodsApi = authorization?.isEnforced ? createPodsApiOpener(server, life.logger) : undefined;
   const edge = { host: options.api.host };
   const place = {
     clusterId,
-    serviceRange: authority.serviceRange,
+    serviceRange: hostState.serviceRange,
     openPort,
     openPodsApi,
     isControlPlane: true,
     network,
-    isOneOfMany: true,
+    isMultiNode: true,
     edge,
   };
   const machine = await startMachine(options.machine, { ...life, bus, ...place });
-  life.ends.push(() => machine.stop());
-  return { ...served, caches: wiring.get(TypeCaches), notice: openNotice(authorization) };
+  life.cleanups.push(() => machine.stop());
+  return { ...served, caches: wiring.get(TypeCaches), notice: openAccessWarning(authorization) };
 }

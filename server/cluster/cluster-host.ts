@@ -19,14 +19,14 @@ import { LentViews } from '../../runtime/views/lent-views.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { clusterControllers } from '../wiring/cluster-controllers.js';
-import { type ClusterFacts, clusterActors } from '../wiring/cluster-parts.js';
+import { type ClusterFacts, clusterActors } from '../wiring/cluster-actors.js';
 import type { Wiring } from '../wiring/wiring.js';
 import type { HostSharing } from './sharing.js';
 
 /**
  * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they run.
  */
-const holdAfterRaiseMs = 10_000;
+const holdAfterGenerationBumpMs = 10_000;
 
 export interface ClusterHost {
   readonly running: RunningHost;
@@ -41,8 +41,8 @@ export async function startClusterHost(
   facts: ClusterFacts,
 ): Promise<ClusterHost> {
   heartbeats.start();
-  const running = await takePart(wiring, membership, {
-    actors: clusterActors(wiring, { ...facts, holdAfterRaiseMs }),
+  const running = await joinCluster(wiring, membership, {
+    actors: clusterActors(wiring, { ...facts, holdAfterGenerationBumpMs }),
     controllers: clusterControllers(wiring, facts),
   });
   const [events, expiry] = [wiring.get(BatchingEventRecorder), wiring.get(EventExpiry)];
@@ -58,18 +58,18 @@ export async function startClusterHost(
 }
 
 /** What a host runs on the shards it owns, besides resource actors. */
-export interface Hosted {
+export interface HostWorkloads {
   readonly actors: readonly ActorDefinition[];
   readonly controllers: readonly ControllerShard[];
 }
 
-export function takePart(
+export function joinCluster(
   wiring: Wiring,
   membership: HostMembership,
-  { actors, controllers }: Hosted,
+  { actors, controllers }: HostWorkloads,
 ): Promise<RunningHost> {
   for (const definition of actors) wiring.get(ActorHost).define(definition);
-  const run = (some: readonly Controller[]) => runTogether(wiring, some);
+  const run = (some: readonly Controller[]) => runShardControllers(wiring, some);
   return startHost({
     ...wiring.ports,
     membership,
@@ -86,7 +86,7 @@ export function takePart(
 }
 
 /** Runs the controllers of one shard. Their views are released when they stop. */
-function runTogether(wiring: Wiring, controllers: readonly Controller[]): RunningController {
+function runShardControllers(wiring: Wiring, controllers: readonly Controller[]): RunningController {
   const views = new LentViews(wiring.get(LiveViews));
   const runners = controllers.map((controller) => wiring.runnerOf(controller, views));
   return {

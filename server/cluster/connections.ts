@@ -8,21 +8,21 @@ import { sleep } from '../../runtime/process/clock.js';
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { StoreAwayError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
-import { encryptionOf } from '../control-plane/encryption.js';
+import { loadEncryption } from '../control-plane/encryption.js';
 import type { ProcessPorts } from '../process/process-ports.js';
-import { busTrouble } from './bus-trouble.js';
+import { createBusErrorReporter } from './bus-error-reporter.js';
 import { type ClusterOptions, busSettings, storeSettings } from './settings.js';
 
 const retryEveryMs = 1_000;
-const sayEveryMs = 15_000;
+const reportEveryMs = 15_000;
 
 /** Throws BusUnusableError or SettingsError. */
 export function openBus(options: ClusterOptions, identity: BusIdentity, ports: ProcessPorts): Promise<NatsBus> {
   const settings = busSettings(options);
   if (options.store) storeSettings(options); // Validate now, not after waiting for NATS.
   const { clock, random, turn } = ports;
-  const trouble = busTrouble(options.cluster, identity, ports);
-  return untilThere(ports, () =>
+  const trouble = createBusErrorReporter(options.cluster, identity, ports);
+  return retryUntilAvailable(ports, () =>
     connectNatsBus({ ...settings, cluster: options.cluster, identity, clock, random, turn, trouble }),
   );
 }
@@ -35,13 +35,13 @@ export async function openStore(
 ): Promise<RedisStore> {
   const settings = storeSettings(options);
   const { clock, random, logger } = ports;
-  const encryption = await encryptionOf(options);
+  const encryption = await loadEncryption(options);
   const { limits } = encryption;
   const opening = { ...settings, ...life, limits, cluster: options.cluster, clock, random, logger };
-  const store = await untilThere(ports, () => RedisStore.open(opening));
+  const store = await retryUntilAvailable(ports, () => RedisStore.open(opening));
   const { readOnly = false } = life;
   try {
-    return await untilThere(ports, () => encryption.before(store, { clock, random, logger, readOnly }));
+    return await retryUntilAvailable(ports, () => encryption.wrap(store, { clock, random, logger, readOnly }));
   } catch (error) {
     await store.close();
     throw error;
@@ -51,27 +51,27 @@ export async function openStore(
 export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promise<RedisHostLeases> {
   const { url, username, password, ca } = storeSettings(options);
   const { clock, random, logger } = ports;
-  return untilThere(ports, () =>
+  return retryUntilAvailable(ports, () =>
     RedisHostLeases.open({ url, username, password, ca, cluster: options.cluster, clock, random, logger }),
   );
 }
 
 /** The store may become unavailable again during startup. Every startup step is safe to repeat. */
-const mayComeLater = (error: unknown): boolean =>
+const isTransient = (error: unknown): boolean =>
   (error as { mayComeLater?: boolean }).mayComeLater ??
   (error instanceof StoreAwayError || error instanceof UnknownOutcomeError);
 
 /** Retries `open` for as long as it fails with a transient error. */
-export async function untilThere<T>({ clock, progress }: ProcessPorts, open: () => Promise<T>): Promise<T> {
-  let saidMs = Number.NEGATIVE_INFINITY;
+export async function retryUntilAvailable<T>({ clock, progress }: ProcessPorts, open: () => Promise<T>): Promise<T> {
+  let reportedMs = Number.NEGATIVE_INFINITY;
   for (;;) {
     try {
       return await open();
     } catch (error) {
-      if (!mayComeLater(error)) throw error;
-      if (clock.monotonic() - saidMs >= sayEveryMs) {
+      if (!isTransient(error)) throw error;
+      if (clock.monotonic() - reportedMs >= reportEveryMs) {
         progress.say(`Waiting: ${(error as Error).message}`);
-        saidMs = clock.monotonic();
+        reportedMs = clock.monotonic();
       }
     }
     await sleep(clock, retryEveryMs);

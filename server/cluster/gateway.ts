@@ -12,24 +12,24 @@ import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
 import type { AccessFlags } from '../auth/access-options.js';
-import { openGates } from '../api/api-gates.js';
+import { loadAccessControls } from '../api/access-controls.js';
 import { type ApiFacts, serveApi } from '../api/api-server.js';
-import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/authorization.js';
+import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
 import { ChaosDoor } from '../process/chaos-door.js';
 import { checkChaos } from './chaos-permission.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
 import { ensureObjects } from '../control-plane/ensure-objects.js';
-import { serveFarPods } from '../api/far-pods-api.js';
-import type { Life } from '../process/process-ports.js';
-import { askedServiceRanges, assertNoOtherRange6, keptServiceRange } from '../control-plane/service-ranges.js';
-import { keepCertificates } from '../auth/served-certificates.js';
+import { serveApiTunnels } from '../api/api-tunnels.js';
+import type { ProcessContext } from '../process/process-ports.js';
+import { parseServiceRangeFlag, assertNoOtherRange6, loadServiceRange } from '../control-plane/service-ranges.js';
+import { maintainCertificates } from '../auth/served-certificates.js';
 import { Wiring } from '../wiring/wiring.js';
 import type { WiringPorts } from '../wiring/wiring-ports.js';
-import { gatewayAuthority, tokensOf } from './authority.js';
-import { openBus, openStore, untilThere } from './connections.js';
-import { whenAuthorityChanges } from './follow-authority.js';
+import { loadGatewayCertificates, openServiceAccountTokens } from './cluster-certificates.js';
+import { openBus, openStore, retryUntilAvailable } from './connections.js';
+import { onCaChange } from './ca-watcher.js';
 import { gatewayChecks } from '../api/health-checks.js';
-import { livesUntilSignal, sinceStart } from './process-life.js';
+import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 import { readerSharing, stopFollowing } from './sharing.js';
 
@@ -44,8 +44,8 @@ export interface GatewayOptions extends ClusterOptions, AccessFlags {
 
 const defaultApi = { host: '127.0.0.1', port: 6443 };
 
-export function gateway(options: GatewayOptions): Promise<void> {
-  return livesUntilSignal('gateway', options.data, async (life) => {
+export function runGateway(options: GatewayOptions): Promise<void> {
+  return runUntilSignal('gateway', options.data, async (life) => {
     const served = await startGateway(options, life);
     life.progress.say(`Gateway ${processName(options)} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
     life.progress.say(`  API         ${served.url}\n  kubeconfig  ${served.kubeconfigPath}`);
@@ -56,34 +56,34 @@ export function gateway(options: GatewayOptions): Promise<void> {
 /** Resolves once the API is served, which requires a running host. */
 export async function startGateway(
   options: GatewayOptions,
-  life: Life & Pick<WiringPorts, 'plugIns'>,
+  life: ProcessContext & Pick<WiringPorts, 'plugIns'>,
 ): Promise<ServedApi> {
-  const { range: asked, range6: serviceRange6 } = askedServiceRanges(options.serviceCidr) ?? {};
-  const gates = await openGates(options, life);
+  const { range: requestedRange, range6: serviceRange6 } = parseServiceRangeFlag(options.serviceCidr) ?? {};
+  const controls = await loadAccessControls(options, life);
   const name = processName(options);
   const identity = { role: 'gateway', name } as const;
   const nats = await openBus(options, identity, life);
-  life.ends.push(() => nats.close());
+  life.cleanups.push(() => nats.close());
   const chaos = options.allowChaos ? new ChaosDoor(nats, identity, life) : undefined;
   const bus = chaos?.bus ?? nats;
   const store = await openStore(options, { incarnation: name, readOnly: true }, life);
-  life.ends.push(() => store.close());
+  life.cleanups.push(() => store.close());
   const { host, port } = options.api ?? defaultApi;
   const moreNames = options.apiserverCertExtraSans?.split(',').flatMap((name) => name.trim() || []);
-  const certificates = await gatewayAuthority(store, host, life, moreNames, options.certificateYears);
-  const serviceRange = await untilThere(life, () => keptServiceRange(store, asked));
-  await untilThere(life, () => checkChaos(store, options));
+  const certificates = await loadGatewayCertificates(store, host, life, moreNames, options.certificateYears);
+  const serviceRange = await retryUntilAvailable(life, () => loadServiceRange(store, requestedRange));
+  await retryUntilAvailable(life, () => checkChaos(store, options));
   chaos?.openGateway();
-  const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
+  const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
   const plugIns = [...(authorization?.plugIns ?? []), ...(life.plugIns ?? [])];
-  const { plugInChoice, auditedClient } = gates;
+  const { plugInChoice, auditedClient } = controls;
   const ports = { ...life, bus, store, incarnation: name, plugIns, plugInChoice, auditedClient };
   const sharing = readerSharing(ports);
   const wiring = new Wiring(ports, sharing);
-  life.ends.push(() => stopFollowing(wiring, sharing));
-  const tokens = await tokensOf(store, wiring, life, gates.tokenRules);
+  life.cleanups.push(() => stopFollowing(wiring, sharing));
+  const tokens = await openServiceAccountTokens(store, wiring, life, controls.tokenRules);
   const { cluster } = options;
-  const access = { tokens, certificates, authorization, gates };
+  const access = { tokens, certificates, authorization, controls };
   return startApi(wiring, { ...access, store, host, ports: [port], cluster, serviceRange, serviceRange6 }, life);
 }
 
@@ -104,35 +104,37 @@ export interface ServedApi {
 export async function startApi(
   wiring: Wiring,
   { store, cluster, ...facts }: ClusterApi,
-  life: Life,
+  life: ProcessContext,
 ): Promise<ServedApi> {
   await wiring.get(DefinitionFollower).start();
-  await untilThere(life, () => wiring.get(RemoteApis).start());
-  await untilThere(life, async () => facts.authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook)));
+  await retryUntilAvailable(life, () => wiring.get(RemoteApis).start());
+  await retryUntilAvailable(life, async () =>
+    facts.authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook)),
+  );
   const [caches, client] = [wiring.get(TypeCaches), wiring.clientFor('gateway')];
-  await untilThere(life, () => caches.of(USER_REGISTRY.type));
-  await untilThere(life, () => assertNoOtherRange6(caches, facts.serviceRange6));
+  await retryUntilAvailable(life, () => caches.of(USER_REGISTRY.type));
+  await retryUntilAvailable(life, () => assertNoOtherRange6(caches, facts.serviceRange6));
   const ensure = (objects: readonly Draft[]) =>
-    untilThere(life, () => ensureObjects(caches, client, objects).catch(laterIfBusy));
+    retryUntilAvailable(life, () => ensureObjects(caches, client, objects).catch(markTransientIfBusy));
   const healthChecks = gatewayChecks({ bus: wiring.ports.bus, store, caches });
-  const served = await serveApi(wiring, { ...facts, healthChecks, ensure }, life.ends);
+  const served = await serveApi(wiring, { ...facts, healthChecks, ensure }, life.cleanups);
   ensureDefaults(life, ensure, facts.authorization, facts.serviceRange);
   const { server, url, port } = served;
   // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
-  if (facts.authorization?.isClosed) {
-    const calls = serveFarPods(wiring.ports.bus, facts.host, port);
-    life.ends.push(() => calls.end());
+  if (facts.authorization?.isEnforced) {
+    const calls = serveApiTunnels(wiring.ports.bus, facts.host, port);
+    life.cleanups.push(() => calls.end());
   }
   return {
     server,
     url,
     port,
-    kubeconfigPath: keepCertificates({ ...served, cluster }, life, whenAuthorityChanges(store, life)),
-    notice: openNotice(facts.authorization),
+    kubeconfigPath: maintainCertificates({ ...served, cluster }, life, onCaChange(store, life)),
+    notice: openAccessWarning(facts.authorization),
   };
 }
 
 /** Marks 429 and 5xx errors as transient: hosts are starting, or shards are moving. */
-function laterIfBusy(error: Error & { code?: number }): never {
+function markTransientIfBusy(error: Error & { code?: number }): never {
   throw Object.assign(error, { mayComeLater: (error.code ?? 0) >= 429 });
 }

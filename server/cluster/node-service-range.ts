@@ -10,11 +10,11 @@ import { BackOff } from '../../schemas/back-off.js';
 import { StatusError } from '../../schemas/errors.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
-import { type MachineParts, whyNotRegistered } from '../node/machine.js';
-import { keepServiceRange, serviceRangeIn } from '../node/machine-network.js';
+import { type MachineDependencies, describeRegistrationError } from '../node/machine.js';
+import { persistServiceRange, readServiceRange } from '../node/machine-network.js';
 
 type Link = Pick<UpLink, 'ask'>;
-type Parts = Pick<MachineParts, 'clock' | 'progress' | 'dataFolder'>;
+type Dependencies = Pick<MachineDependencies, 'clock' | 'progress' | 'dataFolder'>;
 
 /** The first request activates the node link, which is then ready within milliseconds. */
 const PAUSE_MS = { first: 25, max: 2_000, toSay: 1_000 };
@@ -23,14 +23,18 @@ const PAUSE_MS = { first: 25, max: 2_000, toSay: 1_000 };
  * An agent that has run here before reads the CIDR from disk. A new agent has no pods yet, and waits for a host.
  * `connected` resolves when the bus is connected.
  */
-export async function nodeServiceRange(link: Link, connected: Promise<unknown>, parts: Parts): Promise<string> {
-  const { dataFolder } = parts;
-  const kept = serviceRangeIn(dataFolder);
-  if (kept !== undefined) return kept;
+export async function resolveServiceRange(
+  link: Link,
+  connected: Promise<unknown>,
+  deps: Dependencies,
+): Promise<string> {
+  const { dataFolder } = deps;
+  const stored = readServiceRange(dataFolder);
+  if (stored !== undefined) return stored;
   if (existsSync(path.join(dataFolder, 'agent.json'))) return DEFAULT_SERVICE_RANGE;
   await connected;
-  const range = await untilAnswered(link, parts);
-  keepServiceRange(dataFolder, range);
+  const range = await requestUntilAnswered(link, deps);
+  persistServiceRange(dataFolder, range);
   return range;
 }
 
@@ -38,8 +42,12 @@ export async function nodeServiceRange(link: Link, connected: Promise<unknown>, 
  * Warns if the cluster's Service CIDR differs from `own`, as it may after the cluster was recreated under the same
  * name. Never rejects.
  */
-export async function tellOfOtherRange(link: Link, own: string, { progress, dataFolder }: Parts): Promise<void> {
-  const range = await askedOnce(link).catch(() => own);
+export async function warnIfServiceRangeChanged(
+  link: Link,
+  own: string,
+  { progress, dataFolder }: Dependencies,
+): Promise<void> {
+  const range = await requestServiceRange(link).catch(() => own);
   if (range === own) return;
   const down = commandLine('down', ['--purge', ...dataFlag(dataFolder)]);
   progress.say(
@@ -47,25 +55,25 @@ export async function tellOfOtherRange(link: Link, own: string, { progress, data
   );
 }
 
-async function untilAnswered(link: Link, { clock, progress }: Parts): Promise<string> {
-  let isSaid = false;
+async function requestUntilAnswered(link: Link, { clock, progress }: Dependencies): Promise<string> {
+  let isReported = false;
   const backOff = new BackOff(PAUSE_MS.first, PAUSE_MS.max);
   for (;;) {
     const pauseMs = backOff.next();
     try {
-      return await askedOnce(link);
+      return await requestServiceRange(link);
     } catch (error) {
       const isDue = pauseMs >= PAUSE_MS.toSay;
-      if (isDue && !isSaid && error instanceof Error)
-        progress.say(`Waiting: failed to register the node: ${whyNotRegistered(error)}`);
-      isSaid = isDue;
+      if (isDue && !isReported && error instanceof Error)
+        progress.say(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
+      isReported = isDue;
     }
     await sleep(clock, pauseMs);
   }
 }
 
 /** Hosts of older releases reject this request. Their clusters use the default CIDR. */
-async function askedOnce(link: Link): Promise<string> {
+async function requestServiceRange(link: Link): Promise<string> {
   try {
     return await link.ask('serviceRange', {});
   } catch (error) {

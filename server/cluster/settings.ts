@@ -67,23 +67,23 @@ export function assertClusterName(cluster: string): void {
 export function busSettings(options: ClusterOptions): BusSettings {
   assertClusterName(options.cluster);
   const { bus, busPasswordFile, busNkeyFile, busCredsFile, caFile } = options;
-  const urls = bus.split(',').map((url) => parsed(url, '--bus', '--bus-password-file'));
+  const urls = bus.split(',').map((url) => parseServerUrl(url, '--bus', '--bus-password-file'));
   const user = urls.find(({ username }) => username)?.username;
-  const password = secret(busPasswordFile, 'TROUPE_BUS_PASSWORD');
+  const password = readSecret(busPasswordFile, 'TROUPE_BUS_PASSWORD');
   return {
     servers: urls.map(({ protocol, host }) => `${protocol}//${host}`),
     credentials: busCredsFile
-      ? { kind: 'creds', text: contents(busCredsFile) }
+      ? { kind: 'creds', text: readText(busCredsFile) }
       : busNkeyFile
-        ? { kind: 'nkey', seed: seedIn(busNkeyFile) }
+        ? { kind: 'nkey', seed: readSeed(busNkeyFile) }
         : user
           ? {
               kind: 'password',
               user,
-              password: password ?? missing(user, '--bus-password-file', 'TROUPE_BUS_PASSWORD'),
+              password: password ?? throwMissingPassword(user, '--bus-password-file', 'TROUPE_BUS_PASSWORD'),
             }
           : undefined,
-    tls: caFile ? { ca: contents(caFile) } : undefined,
+    tls: caFile ? { ca: readText(caFile) } : undefined,
   };
 }
 
@@ -91,13 +91,16 @@ export function busSettings(options: ClusterOptions): BusSettings {
 export function storeSettings(options: Partial<ClusterOptions>): StoreSettings {
   const { store, storePasswordFile, storeCaFile, durability = 'fsync', replicas } = options;
   if (!store) throw new SettingsError('--store is required, for example --store redis://HOST:6379');
-  const { protocol, host, pathname, username } = parsed(store, '--store', '--store-password-file');
-  const password = secret(storePasswordFile, 'TROUPE_STORE_PASSWORD');
+  const { protocol, host, pathname, username } = parseServerUrl(store, '--store', '--store-password-file');
+  const password = readSecret(storePasswordFile, 'TROUPE_STORE_PASSWORD');
   return {
     url: `${protocol}//${host}${pathname}`,
     username: username || undefined,
-    password: username && !password ? missing(username, '--store-password-file', 'TROUPE_STORE_PASSWORD') : password,
-    ca: storeCaFile ? contents(storeCaFile) : undefined,
+    password:
+      username && !password
+        ? throwMissingPassword(username, '--store-password-file', 'TROUPE_STORE_PASSWORD')
+        : password,
+    ca: storeCaFile ? readText(storeCaFile) : undefined,
     durability: durability === 'replicated' ? { level: durability, replicas: replicas ?? 1 } : { level: durability },
   };
 }
@@ -109,7 +112,7 @@ interface ParsedUrl {
   readonly username: string;
 }
 
-function parsed(text: string, flag: string, passwordFlag: string): ParsedUrl {
+function parseServerUrl(text: string, flag: string, passwordFlag: string): ParsedUrl {
   const url = URL.parse(text.trim());
   if (!url?.hostname) {
     const example = flag === '--bus' ? 'nats://127.0.0.1:4222' : 'redis://127.0.0.1:6379';
@@ -123,13 +126,13 @@ function parsed(text: string, flag: string, passwordFlag: string): ParsedUrl {
   return { protocol, host, pathname, username: decodeURIComponent(url.username) };
 }
 
-function secret(file: string | undefined, variable: string): string | undefined {
-  return file ? contents(file).trim() : process.env[variable];
+function readSecret(file: string | undefined, variable: string): string | undefined {
+  return file ? readText(file).trim() : process.env[variable];
 }
 
-function seedIn(file: string): string {
+function readSeed(file: string): string {
   try {
-    return userKeyOf(contents(file)).seed;
+    return userKeyOf(readText(file)).seed;
   } catch (error) {
     if (error instanceof SettingsError) throw error;
     throw new SettingsError(
@@ -138,7 +141,7 @@ function seedIn(file: string): string {
   }
 }
 
-function contents(file: string): string {
+function readText(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
@@ -146,6 +149,6 @@ function contents(file: string): string {
   }
 }
 
-function missing(user: string, flag: string, variable: string): never {
+function throwMissingPassword(user: string, flag: string, variable: string): never {
   throw new SettingsError(`no password for user ${user}: use ${flag} or set ${variable}`);
 }

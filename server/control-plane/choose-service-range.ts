@@ -2,22 +2,26 @@
 import { machineRoutes, networkInTheWay, ownNetworks } from '../../node-agent/network/machine-routes.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { freeServiceRange, DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
-import type { FoundingParts } from './service-ranges.js';
+import type { ServiceRangeOptions } from './service-ranges.js';
 
 /**
  * If no CIDR is free, returns the default, and the cluster starts without Service routing. Throws if the requested CIDR
  * overlaps a local network.
  */
-export async function chooseServiceRange({ asked, pods, progress }: Omit<FoundingParts, 'store'>): Promise<string> {
+export async function chooseServiceRange({
+  requested,
+  pods,
+  progress,
+}: Omit<ServiceRangeOptions, 'store'>): Promise<string> {
   const routes = await machineRoutes();
   const free = freeServiceRange([...ownNetworks(routes).map(({ range }) => range), ...(pods ? [pods] : [])]);
-  const wanted = asked ?? DEFAULT_SERVICE_RANGE;
+  const wanted = requested ?? DEFAULT_SERVICE_RANGE;
   const other = networkInTheWay(parseIpRange(wanted)!, routes);
-  if (asked !== undefined && other)
+  if (requested !== undefined && other)
     throw new Error(
-      `--service-cidr ${asked} overlaps a network of this machine (${other}): use ${free ?? 'another CIDR'}`,
+      `--service-cidr ${requested} overlaps a network of this machine (${other}): use ${free ?? 'another CIDR'}`,
     );
   if (free && other)
     progress.say(`Using Service CIDR ${free}, because the default overlaps a network of this machine (${other}).`);
-  return asked ?? free ?? DEFAULT_SERVICE_RANGE;
+  return requested ?? free ?? DEFAULT_SERVICE_RANGE;
 }

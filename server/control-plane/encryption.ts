@@ -15,22 +15,22 @@ export interface StoreEncryption {
    * Wraps the store with encryption. If encryption is neither configured nor in use, returns the store itself and loads
    * no more code. Idempotent. Throws StoreUnusableError.
    */
-  before<S extends SnapshotStore>(store: S, ports: EncryptionPorts): Promise<S>;
+  wrap<S extends SnapshotStore>(store: S, ports: EncryptionPorts): Promise<S>;
 }
 
 /** Validates the file first, so that no store is opened if it is invalid. */
-export async function encryptionOf({ encryptionConfig }: EncryptionOptions): Promise<StoreEncryption> {
+export async function loadEncryption({ encryptionConfig }: EncryptionOptions): Promise<StoreEncryption> {
   const opening = () => import('../../runtime/snapshots/encryption/open-encryption.js');
   if (encryptionConfig === undefined)
     return {
       limits: {},
-      before: async (store, ports) =>
+      wrap: async (store, ports) =>
         (await isEncrypted(store)) ? (await opening()).openEncryption(store, undefined, ports) : store,
     };
   const file = (await import('./encryption-file.js')).encryptionFile(encryptionConfig);
   file.parse(file.read());
   return {
     limits: encryptedLimits,
-    before: async (store, ports) => (await opening()).openEncryption(store, file, ports),
+    wrap: async (store, ports) => (await opening()).openEncryption(store, file, ports),
   };
 }

@@ -16,16 +16,16 @@ import { groupVersions } from '../../schemas/kind-registry.js';
 export function ensureDefaults(
   { turn, logger }: { readonly turn: Turn; readonly logger: Logger },
   ensure: (objects: readonly Draft[]) => Promise<void>,
-  authorization: Pick<Authorization, 'rolesMade'> | undefined,
+  authorization: Pick<Authorization, 'setRolesCreated'> | undefined,
   serviceRange: string,
 ): void {
   turn.afterThisTurn(() => {
     void ensureDnsService(logger, ensure, serviceRange);
     ensure([...defaultRoles(), ...flowControlObjects, ...localApiServices(groupVersions())]).then(
-      () => authorization?.rolesMade(true),
+      () => authorization?.setRolesCreated(true),
       (error: Error) => {
         logger.warn({ error: error.message }, 'failed to create the default roles');
-        authorization?.rolesMade(false);
+        authorization?.setRolesCreated(false);
       },
     );
   });

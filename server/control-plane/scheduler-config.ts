@@ -14,7 +14,10 @@ export interface SchedulingOptions {
 }
 
 /** Returns undefined for the default configuration. Throws as `readSchedulerConfig` does. */
-export function schedulingOf({ schedulerConfig, rebalance }: SchedulingOptions): SchedulerConfiguration | undefined {
+export function loadSchedulerConfiguration({
+  schedulerConfig,
+  rebalance,
+}: SchedulingOptions): SchedulerConfiguration | undefined {
   const configuration = schedulerConfig === undefined ? undefined : readSchedulerConfig(schedulerConfig);
   return rebalance ? { ...(configuration ?? defaultConfiguration), rebalancing: defaultRebalancing } : configuration;
 }

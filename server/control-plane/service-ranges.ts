@@ -12,7 +12,7 @@ import {
   parseServiceRanges,
   DEFAULT_SERVICE_RANGE,
 } from '../../schemas/addresses/service-ranges.js';
-import { isFounded } from './edge-switch.js';
+import { isInitialized } from './ingress-proxy-switch.js';
 import type { Progress } from '../process/progress.js';
 
 /**
@@ -22,15 +22,15 @@ import type { Progress } from '../process/progress.js';
 const RECORD = 'cluster/service-range';
 
 /** Parses `--service-cidr`. Throws a one-line Error. */
-export function askedServiceRanges(flag: string | undefined): ServiceRanges | undefined {
-  const asked = flag === undefined ? undefined : parseServiceRanges(flag);
-  if (typeof asked === 'string') throw new Error(asked);
-  return asked;
+export function parseServiceRangeFlag(flag: string | undefined): ServiceRanges | undefined {
+  const requested = flag === undefined ? undefined : parseServiceRanges(flag);
+  if (typeof requested === 'string') throw new Error(requested);
+  return requested;
 }
 
-export interface FoundingParts {
+export interface ServiceRangeOptions {
   readonly store: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
-  readonly asked: string | undefined;
+  readonly requested: string | undefined;
   /** The pod CIDR, if set by a flag. */
   readonly pods?: IpRange | undefined;
   readonly progress: Pick<Progress, 'say'>;
@@ -40,38 +40,38 @@ export interface FoundingParts {
  * Call this before the CA is created. Idempotent, and safe on several hosts at once. Throws if the requested CIDR
  * cannot be used.
  */
-export async function foundServiceRange({ store, ...parts }: FoundingParts): Promise<string> {
-  if (!(await isFounded(store))) {
+export async function ensureServiceRange({ store, ...parts }: ServiceRangeOptions): Promise<string> {
+  if (!(await isInitialized(store))) {
     const { chooseServiceRange } = await import('./choose-service-range.js');
     await store.keepRecord(RECORD, Buffer.from(await chooseServiceRange(parts)));
   }
-  return keptServiceRange(store, parts.asked);
+  return loadServiceRange(store, parts.requested);
 }
 
 /**
  * Call this after the CA is created. Throws if a different CIDR was requested, since Services already have addresses.
  */
-export async function keptServiceRange(store: Pick<SnapshotStore, 'getRecord'>, asked?: string): Promise<string> {
-  const kept = await store.getRecord(RECORD);
-  const range = kept ? Buffer.from(kept).toString() : DEFAULT_SERVICE_RANGE;
-  if (asked !== undefined && range !== asked) refuseOther(range);
+export async function loadServiceRange(store: Pick<SnapshotStore, 'getRecord'>, requested?: string): Promise<string> {
+  const stored = await store.getRecord(RECORD);
+  const range = stored ? Buffer.from(stored).toString() : DEFAULT_SERVICE_RANGE;
+  if (requested !== undefined && range !== requested) throwImmutable(range);
   return range;
 }
 
 /** Returns the cluster's IPv6 Service CIDR. Throws if a different one was requested. */
-export async function keptServiceRange6(
+export async function loadServiceRange6(
   caches: ResourceCaches,
-  asked: string | undefined,
+  requested: string | undefined,
 ): Promise<string | undefined> {
   const [range, range6] = await storedRanges(caches);
-  if (asked !== undefined && range6 !== asked) refuseOther(range6 ?? range);
+  if (requested !== undefined && range6 !== requested) throwImmutable(range6 ?? range);
   return range6;
 }
 
 /** Throws if the cluster has a different IPv6 CIDR. Call this before serving the API, which adds a missing one. */
-export async function assertNoOtherRange6(caches: ResourceCaches, asked: string | undefined): Promise<void> {
-  const [, range6] = asked === undefined ? [] : await storedRanges(caches);
-  if (range6 !== undefined && range6 !== asked) refuseOther(range6);
+export async function assertNoOtherRange6(caches: ResourceCaches, requested: string | undefined): Promise<void> {
+  const [, range6] = requested === undefined ? [] : await storedRanges(caches);
+  if (range6 !== undefined && range6 !== requested) throwImmutable(range6);
 }
 
 async function storedRanges(caches: ResourceCaches): Promise<readonly string[]> {
@@ -80,6 +80,6 @@ async function storedRanges(caches: ResourceCaches): Promise<readonly string[]> 
   return stored?.spec.cidrs ?? [];
 }
 
-function refuseOther(range = DEFAULT_SERVICE_RANGE): never {
+function throwImmutable(range = DEFAULT_SERVICE_RANGE): never {
   throw new Error(`--service-cidr cannot be changed: this cluster already uses ${range}`);
 }

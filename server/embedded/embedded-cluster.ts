@@ -19,28 +19,32 @@ import type { IngressProxySetting } from '../../networking/proxy/ingress-proxy-s
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import { apiServiceOf, type ServiceRanges } from '../../schemas/addresses/service-ranges.js';
 import type { AccessFlags } from '../auth/access-options.js';
-import { openGates } from '../api/api-gates.js';
+import { loadAccessControls } from '../api/access-controls.js';
 import { serveApi } from '../api/api-server.js';
-import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/authorization.js';
-import { boundObjects } from '../auth/bound-objects.js';
+import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
+import { createBoundObjectCheck } from '../auth/bound-objects.js';
 import { embeddedChecks } from '../api/health-checks.js';
-import { actorTypes, type ClusterFacts, clusterActors } from '../wiring/cluster-parts.js';
-import { certificateAuthority } from '../auth/certificate-authority.js';
+import { actorTypes, type ClusterFacts, clusterActors } from '../wiring/cluster-actors.js';
+import { createCsrSigner } from '../auth/csr-signer.js';
 import { ControlPlane } from '../control-plane/control-plane.js';
-import { type EncryptionOptions, encryptionOf } from '../control-plane/encryption.js';
-import { edgeIsOff, keepEdgeSwitch, tellOfStoredIngresses } from '../control-plane/edge-switch.js';
+import { type EncryptionOptions, loadEncryption } from '../control-plane/encryption.js';
+import {
+  isIngressProxyOff,
+  persistIngressProxySwitch,
+  warnAboutUnservedIngresses,
+} from '../control-plane/ingress-proxy-switch.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
 import { loadMachine, type MachineOptions, startMachine } from '../node/machine.js';
-import { type NetworkSwitch, networkSwitch } from '../node/machine-network.js';
-import { nodePortsOf } from '../api/node-port.js';
-import { foundServiceRange, keptServiceRange6 } from '../control-plane/service-ranges.js';
+import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
+import { createKubeletPortOpener } from '../api/kubelet-port.js';
+import { ensureServiceRange, loadServiceRange6 } from '../control-plane/service-ranges.js';
 import { podTokens } from '../auth/pod-tokens.js';
-import { podsApiOf, publishPodListener } from '../api/pods-api.js';
-import { endAll, type Life, processPorts } from '../process/process-ports.js';
-import { policiesAreOn } from '../control-plane/policy-switch.js';
+import { createPodsApiOpener, publishPodListener } from '../api/pods-api.js';
+import { runCleanups, type ProcessContext, processPorts } from '../process/process-ports.js';
+import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
 import type { Progress } from '../process/progress.js';
 import type { WiringPorts } from '../wiring/wiring-ports.js';
-import { keepCertificates, whenInvalid } from '../auth/served-certificates.js';
+import { maintainCertificates, whenInvalid } from '../auth/served-certificates.js';
 
 export interface EmbeddedOptions extends EncryptionOptions {
   readonly dataFolder: string;
@@ -79,46 +83,52 @@ export interface EmbeddedCluster {
 /** Throws StoreUnusableError or ListenError, after stopping whatever was started. */
 export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
   const { dataFolder, logger, progress } = options;
-  const life: Life = { ...processPorts(logger, progress), dataFolder, ends: [] };
-  const stop = () => endAll(life.ends);
+  const life: ProcessContext = { ...processPorts(logger, progress), dataFolder, cleanups: [] };
+  const stop = () => runCleanups(life.cleanups);
   try {
-    return { ...(await started(options, life)), stop };
+    return { ...(await startComponents(options, life)), stop };
   } catch (error) {
     await stop();
     throw error;
   }
 }
 
-async function started(options: EmbeddedOptions, life: Life): Promise<Omit<EmbeddedCluster, 'stop'>> {
-  const { clock, random, ends } = life;
+async function startComponents(options: EmbeddedOptions, life: ProcessContext): Promise<Omit<EmbeddedCluster, 'stop'>> {
+  const { clock, random, cleanups } = life;
   const { apiHost: host, apiPorts: ports, scheduler } = options;
-  const gates = await openGates(options.access ?? {}, life);
+  const controls = await loadAccessControls(options.access ?? {}, life);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
   const store = await openStore(options, life, incarnation);
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
-  await keepEdgeSwitch(store, options.edge);
-  const { range: asked, range6: serviceRange6 } = options.serviceRanges ?? {};
-  const serviceRange = await foundServiceRange({ store, asked, progress: options.progress });
+  await persistIngressProxySwitch(store, options.edge);
+  const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};
+  const serviceRange = await ensureServiceRange({ store, requested: requestedRange, progress: options.progress });
   const issuer = new Certificates(store, clock, random);
   const ensureCertificates = () => issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host));
   const certificates = await ensureCertificates();
-  const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
+  const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
   const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
-  const { plugInChoice, auditedClient } = gates;
+  const { plugInChoice, auditedClient } = controls;
   const writing = { plugIns, plugInChoice, auditedClient };
   const controlPlane = await startControlPlane({ ...life, bus, store, incarnation, ...writing }, life);
   const { wiring, caches } = controlPlane;
-  const tokens = await ServiceAccountTokens.open(store, clock, random, boundObjects(wiring), gates.tokenRules);
+  const tokens = await ServiceAccountTokens.open(
+    store,
+    clock,
+    random,
+    createBoundObjectCheck(wiring),
+    controls.tokenRules,
+  );
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
   const healthChecks = embeddedChecks(caches, store);
-  const access = { tokens, certificates, healthChecks, authorization, gates };
-  const served = await serveApi(wiring, { ...access, host, ports, serviceRange, serviceRange6, ensure }, ends);
-  const services6 = await keptServiceRange6(caches, serviceRange6);
+  const access = { tokens, certificates, healthChecks, authorization, controls };
+  const served = await serveApi(wiring, { ...access, host, ports, serviceRange, serviceRange6, ensure }, cleanups);
+  const services6 = await loadServiceRange6(caches, serviceRange6);
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
     rangesSeed: certificates.ca.firstPem,
     tokens: podTokens(tokens, caches),
-    authority: certificateAuthority(wiring, () => certificates.ca),
+    csrSigner: createCsrSigner(wiring, () => certificates.ca),
     frontProxy: wiring.get(KeptFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,
@@ -126,18 +136,25 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
     serviceRange,
   };
   await controlPlane.run(clusterActors(wiring, facts), []);
-  const { clusterId, isNew } = await keptClusterId(store, random.uuid(), life.dataFolder);
-  const network = networkSwitch(life.dataFolder, options.network, isNew);
+  const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), life.dataFolder);
+  const network = resolveNetworkSwitch(life.dataFolder, options.network, isNew);
   const storedOf = (type: string) => async () => (await caches.of(type)).list().map(({ key }) => key);
   const stored = storedOf('networkpolicies.networking.k8s.io');
-  const policies = await policiesAreOn({ store, asked: options.network, stored, progress: options.progress });
-  await tellOfStoredIngresses(store, storedOf('ingresses.networking.k8s.io'), options.progress);
-  const openPort = nodePortsOf(served.server, life.logger);
+  const policies = await resolvePolicyEnforcement({
+    store,
+    requested: options.network,
+    stored,
+    progress: options.progress,
+  });
+  await warnAboutUnservedIngresses(store, storedOf('ingresses.networking.k8s.io'), options.progress);
+  const openPort = createKubeletPortOpener(served.server, life.logger);
   // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
-  const openPodsApi = authorization?.isClosed
-    ? podsApiOf(served.server, life.logger, (listener) => publishPodListener(served, listener, ensureCertificates))
+  const openPodsApi = authorization?.isEnforced
+    ? createPodsApiOpener(served.server, life.logger, (listener) =>
+        publishPodListener(served, listener, ensureCertificates),
+      )
     : undefined;
-  const edge = { host, isOff: await edgeIsOff(store) };
+  const edge = { host, isOff: await isIngressProxyOff(store) };
   const place = {
     clusterId,
     serviceRange,
@@ -150,37 +167,37 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
     edge,
   };
   const machine = await startMachine(options.machine, { ...life, bus, ...place });
-  ends.push(() => machine.stop());
-  await forgetSimulated(controlPlane, machine.nodeNames);
+  cleanups.push(() => machine.stop());
+  await deleteStaleSimulatedNodes(controlPlane, machine.nodeNames);
   ensureDefaults(life, ensure, authorization, serviceRange);
-  life.turn.afterThisTurn(() => void control(controlPlane, facts).catch(options.onFatal));
-  const kubeconfigPath = keepCertificates({ ...served, cluster: options.cluster }, life, whenInvalid(life));
-  const notice = openNotice(authorization);
+  life.turn.afterThisTurn(() => void startControllers(controlPlane, facts).catch(options.onFatal));
+  const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, life, whenInvalid(life));
+  const notice = openAccessWarning(authorization);
   return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
 }
 
 /** Runs after the cluster has reported ready, because the controllers are a fifth of the server's code. */
-async function control(controlPlane: ControlPlane, facts: ClusterFacts): Promise<void> {
+async function startControllers(controlPlane: ControlPlane, facts: ClusterFacts): Promise<void> {
   const { clusterControllers } = await import('../wiring/cluster-controllers.js');
   await controlPlane.control(clusterControllers(controlPlane.wiring, facts).flatMap(({ create }) => create()));
 }
 
-const storeFolder = (dataFolder: string): string => path.join(dataFolder, 'store');
+const storeDirectory = (dataFolder: string): string => path.join(dataFolder, 'store');
 
 async function openStore(
   options: EmbeddedOptions,
-  { clock, random, turn, logger, dataFolder, ends }: Life,
+  { clock, random, turn, logger, dataFolder, cleanups }: ProcessContext,
   incarnation: string,
 ): Promise<LmdbStore> {
-  const directory = storeFolder(dataFolder);
+  const directory = storeDirectory(dataFolder);
   const generationFile = `${directory}.next`;
   const { onFatal } = options;
-  const encryption = await encryptionOf(options);
+  const encryption = await loadEncryption(options);
   const { limits } = encryption;
   const store = await LmdbStore.open({ directory, generationFile, incarnation, clock, turn, limits, onFatal });
   try {
-    const encrypted = await encryption.before(store, { clock, random, logger });
-    ends.push(() => encrypted.close());
+    const encrypted = await encryption.wrap(store, { clock, random, logger });
+    cleanups.push(() => encrypted.close());
     return encrypted;
   } catch (error) {
     await store.close();
@@ -188,16 +205,16 @@ async function openStore(
   }
 }
 
-async function startControlPlane(ports: WiringPorts, { dataFolder, ends }: Life): Promise<ControlPlane> {
+async function startControlPlane(ports: WiringPorts, { dataFolder, cleanups }: ProcessContext): Promise<ControlPlane> {
   const controlPlane = new ControlPlane(ports);
   await controlPlane.start(actorTypes).catch((error: unknown) => {
     if (!(error instanceof StoreUnusableError)) throw error;
-    const file = path.join(storeFolder(dataFolder), 'data.mdb');
+    const file = path.join(storeDirectory(dataFolder), 'data.mdb');
     throw new StoreUnusableError(
       `${file}: ${error.message}. Restore it from a backup, or start a new cluster with another --data`,
     );
   });
-  ends.push(() => controlPlane.stop());
+  cleanups.push(() => controlPlane.stop());
   return controlPlane;
 }
 
@@ -205,16 +222,16 @@ async function startControlPlane(ports: WiringPorts, { dataFolder, ends }: Life)
  * Generates the ID on the first start. It is also written to a file, so that `troupe down` can find the cluster's
  * containers without opening the store.
  */
-async function keptClusterId(store: LmdbStore, fresh: string, dataFolder: string) {
-  const kept = await store.getRecord('cluster/id');
-  const id = kept ? Buffer.from(kept).toString() : fresh;
-  if (!kept) await store.putRecord('cluster/id', Buffer.from(id));
+async function ensureClusterId(store: LmdbStore, fresh: string, dataFolder: string) {
+  const storedId = await store.getRecord('cluster/id');
+  const id = storedId ? Buffer.from(storedId).toString() : fresh;
+  if (!storedId) await store.putRecord('cluster/id', Buffer.from(id));
   writeFileAtomicSync(path.join(dataFolder, 'cluster-id'), `${id}\n`, 0o644);
-  return { clusterId: id, isNew: !kept };
+  return { clusterId: id, isNew: !storedId };
 }
 
 /** Deletes simulated nodes left from an earlier start, so that nothing waits for them and their pods are removed. */
-async function forgetSimulated(controlPlane: ControlPlane, nodeNames: readonly string[]): Promise<void> {
+async function deleteStaleSimulatedNodes(controlPlane: ControlPlane, nodeNames: readonly string[]): Promise<void> {
   const nodes = (await controlPlane.caches.of('nodes')).list();
   const gone = nodes.filter(
     ({ name, labels }) => labels?.['node.troupe.dev/simulated'] === 'true' && !nodeNames.includes(name),

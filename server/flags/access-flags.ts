@@ -1,15 +1,15 @@
 /** Defines the authentication, authorization, admission and audit flags. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
-function count(text: string): number {
+function parseCount(text: string): number {
   const number = Number(text);
   if (!/^\d+$/.test(text) || number > 1_000_000)
     throw new InvalidArgumentError('Must be a non-negative integer, at most 1000000.');
   return number;
 }
 
-function positive(text: string): number {
-  const number = count(text);
+function parsePositiveCount(text: string): number {
+  const number = parseCount(text);
   if (number === 0) throw new InvalidArgumentError('Must be a positive integer.');
   return number;
 }
@@ -28,7 +28,7 @@ export function withAdmissionFlags(command: Command): Command {
     );
 }
 
-const each = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
+const collectValues = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
 
 /** Adds the flags of processes that issue tokens to pods or users. */
 export function withTokenFlags(command: Command): Command {
@@ -36,7 +36,7 @@ export function withTokenFlags(command: Command): Command {
     .option(
       '--service-account-issuer <url>',
       'Issuer of service account tokens; repeat to accept others too (see docs/security/authentication.md)',
-      each,
+      collectValues,
     )
     .option(
       '--service-account-signing-key-file <file>',
@@ -45,7 +45,7 @@ export function withTokenFlags(command: Command): Command {
     .option(
       '--service-account-key-file <file>',
       'Additional keys for verifying service account tokens; repeatable',
-      each,
+      collectValues,
     )
     .option('--service-account-jwks-uri <url>', "Public URL of the token verification keys (default: the API server's)")
     .option(
@@ -60,16 +60,16 @@ export function withAuditFlags(command: Command): Command {
     .option('--audit-policy <file>', 'Enable audit logging with this audit Policy file (see docs/security/audit.md)')
     .addOption(new Option('--audit-policy-file <file>').hideHelp())
     .option('--audit-log-path <file>', 'Path of the audit log (default: audit.log in the data directory)')
-    .option('--audit-log-maxage <days>', 'Days to keep rotated audit logs (default: 366)', count)
-    .option('--audit-log-maxbackup <count>', 'Number of rotated audit logs to keep (default: 100)', count)
-    .option('--audit-log-maxsize <megabytes>', 'Size at which the audit log is rotated (default: 100)', count)
+    .option('--audit-log-maxage <days>', 'Days to keep rotated audit logs (default: 366)', parseCount)
+    .option('--audit-log-maxbackup <count>', 'Number of rotated audit logs to keep (default: 100)', parseCount)
+    .option('--audit-log-maxsize <megabytes>', 'Size at which the audit log is rotated (default: 100)', parseCount)
     .option('--audit-webhook-config-file <file>', 'Kubeconfig of a webhook that receives audit events')
     .option(
       '--audit-webhook-batch-max-wait <duration>',
       'Maximum time before a batch of audit events is sent (default: 30s)',
     )
-    .addOption(new Option('--audit-webhook-batch-max-size <count>').argParser(positive).hideHelp())
-    .addOption(new Option('--audit-webhook-batch-buffer-size <count>').argParser(positive).hideHelp());
+    .addOption(new Option('--audit-webhook-batch-max-size <count>').argParser(parsePositiveCount).hideHelp())
+    .addOption(new Option('--audit-webhook-batch-buffer-size <count>').argParser(parsePositiveCount).hideHelp());
 }
 
 export function withAccessFlags(command: Command): Command {

@@ -21,7 +21,7 @@ export const withBalancerPool = (command: Command): Command =>
     );
 
 /** Returns undefined for the default, the nodes' own addresses. Throws a one-line Error for invalid flags. */
-export function balancerPoolIn({ loadBalancer, loadBalancerPool }: BalancerPoolFlag): BalancerSetting | undefined {
+export function parseBalancerFlags({ loadBalancer, loadBalancerPool }: BalancerPoolFlag): BalancerSetting | undefined {
   if (loadBalancer === 'off' && loadBalancerPool !== undefined)
     throw new Error('--load-balancer-pool has no effect with --load-balancer off: remove one of the two flags');
   if (loadBalancer === 'off') return 'off';

@@ -16,7 +16,7 @@ export const withNodeGrace = (command: Command): Command =>
   );
 
 /** Returns undefined for the default. Throws a one-line Error for an invalid value. */
-export function nodeGraceIn({ nodeMonitorGracePeriod: period }: NodeGraceFlag): number | undefined {
+export function parseNodeGraceMs({ nodeMonitorGracePeriod: period }: NodeGraceFlag): number | undefined {
   const graceMs = period === undefined ? undefined : durationMs(period);
   if (graceMs === undefined || graceMs >= GRACE_MIN_MS) return graceMs;
   throw new Error(

@@ -13,7 +13,7 @@ export const withPodRangeFlags = (command: Command): Command =>
     .option('--node-cidr-mask-size <bits>', "Prefix length of each node's pod CIDR (default: 24)");
 
 /** Returns undefined for the default. Throws a one-line Error for invalid flags. */
-export function podRangesIn({ clusterCidr, nodeCidrMaskSize }: PodRangeFlags): PodRanges | undefined {
+export function parsePodRangeFlags({ clusterCidr, nodeCidrMaskSize }: PodRangeFlags): PodRanges | undefined {
   if (clusterCidr === undefined && nodeCidrMaskSize === undefined) return undefined;
   const ranges = parsePodRanges(clusterCidr, nodeCidrMaskSize === undefined ? undefined : Number(nodeCidrMaskSize));
   if (typeof ranges === 'string') throw new Error(ranges);

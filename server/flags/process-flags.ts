@@ -1,16 +1,16 @@
 /** The flags of the server processes: `up`, `host`, `gateway` and `node`. A fleet derives its settings from them. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../process/command-line.js';
-import { shownExample } from '../process/installation.js';
+import { exampleDisplayPath } from '../process/installation.js';
 import { evictionDefaults } from './eviction-defaults.js';
 import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './access-flags.js';
 import { withBalancerPool } from './balancer-pool-flag.js';
-import { withEdgeFlags } from './edge-flags.js';
+import { withIngressProxyFlags } from './ingress-proxy-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
-import { folderName, upTo, withCertificateYears } from './shared-flags.js';
+import { parseDirectory, integerUpTo, withCertificateYears } from './shared-flags.js';
 
 const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
 const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
@@ -26,7 +26,7 @@ const dnsHelp =
 const dnsUpstreamHelp =
   "Upstream DNS servers: ADDRESS, or DOMAIN=ADDRESS for one domain (default: the machine's resolvers)";
 
-const wholeNumber = upTo(10_000);
+const wholeNumber = integerUpTo(10_000);
 const schedulerConfigHelp = 'KubeSchedulerConfiguration file with scheduling profiles (see docs/guides/scheduling.md)';
 
 const serviceRangeHelp =
@@ -35,7 +35,7 @@ const secondRangeHelp = 'for dual-stack, add an IPv6 CIDR: 10.96.0.0/12,fd00:10:
 const networkHelp = 'Route Service addresses to pods (default: as at the last start; on in a new cluster)';
 const serviceDriverHelp =
   'Service proxy implementation (default: as at the last start; on a new node, ipvs if the kernel supports it)';
-const edgeHelp =
+const ingressProxyHelp =
   'Run the ingress proxy for Ingresses and Gateways (default: as at the last start; on in a new cluster)';
 const rebalanceHelp = 'Evict pods from overloaded or no longer eligible nodes when a better node has room';
 
@@ -44,13 +44,17 @@ export function defineUp(program: Command): Command {
   const up = program
     .command('up', { isDefault: true })
     .description('Start a single-node cluster, or attach to the one running in the data directory')
-    .option('--data <dir>', 'Data directory for state, certificates and the kubeconfig', folderName, './.troupe')
+    .option('--data <dir>', 'Data directory for state, certificates and the kubeconfig', parseDirectory, './.troupe')
     .option(
       '--api <host:port>',
       'API listen address; port 0 picks a free port (default: the last port used, else 127.0.0.1:6443 or the next free port)',
-      hostAndPort,
+      parseHostAndPort,
     )
-    .option('--runtime <name>', 'Container runtime: docker or simulated (default: docker if available)', runtimeName)
+    .option(
+      '--runtime <name>',
+      'Container runtime: docker or simulated (default: docker if available)',
+      parseRuntimeName,
+    )
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
@@ -79,7 +83,7 @@ export function defineUp(program: Command): Command {
     .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
     .option('--service-cidr <ranges>', `${serviceRangeHelp}; ${secondRangeHelp}`)
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
-    .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
+    .addOption(new Option('--edge <switch>', ingressProxyHelp).choices(['on', 'off']))
     .option('-d, --detach', 'Run the cluster in the background, and return once it is ready')
     .option('--kubeconfig-merge', 'Add the cluster to your kubeconfig ($KUBECONFIG or ~/.kube/config)')
     .addHelpText(
@@ -88,13 +92,13 @@ export function defineUp(program: Command): Command {
         '',
         '--demo',
         '--runtime simulated --nodes 100',
-        `--nodes 1000 --node-shapes ${shownExample('node-shapes.yaml')}`,
+        `--nodes 1000 --node-shapes ${exampleDisplayPath('node-shapes.yaml')}`,
         '--data /var/lib/troupe --api 0.0.0.0:6443',
         '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379',
       ]),
     );
   // Added last, because the help lists flags in this order.
-  return addEncryptionFlag(withEdgeFlags(withBalancerPool(withNodeGrace(withAccessFlags(up)))));
+  return addEncryptionFlag(withIngressProxyFlags(withBalancerPool(withNodeGrace(withAccessFlags(up)))));
 }
 
 /** Named as in kube-apiserver. */
@@ -105,7 +109,7 @@ function authorizationOption(more = ''): Option {
 }
 
 /** Adds the flags that every process of a multi-process cluster has. Node agents do not use the store. */
-function ofCluster(command: Command, reachesStore: boolean): Command {
+function withClusterFlags(command: Command, usesStore: boolean): Command {
   command
     .requiredOption('--bus <url>', 'Comma-separated NATS URLs: nats://[USER@]HOST:4222')
     .option('--cluster <name>', 'Cluster name in NATS and Redis', 'troupe')
@@ -118,7 +122,7 @@ function ofCluster(command: Command, reachesStore: boolean): Command {
     .option('--bus-creds-file <file>', 'NATS credentials file, instead of a user and password')
     .option('--ca-file <file>', 'CA certificate for NATS over TLS (tls://…)')
     .option('--allow-chaos', 'Allow fault injection with `troupe chaos`, if the cluster was created with this flag');
-  if (reachesStore)
+  if (usesStore)
     addEncryptionFlag(withCertificateYears(command), '; must match on all hosts and gateways')
       .requiredOption('--store <url>', 'Redis URL: redis://[USER@]HOST:6379[/DB], or rediss:// for TLS')
       .option('--store-password-file <file>', 'File with the Redis password (or set TROUPE_STORE_PASSWORD)')
@@ -126,7 +130,7 @@ function ofCluster(command: Command, reachesStore: boolean): Command {
       .option(
         '--durability <level>',
         'Durability of acknowledged writes: memory, fsync or replicated',
-        durability,
+        parseDurability,
         'fsync',
       )
       .option(
@@ -139,14 +143,14 @@ function ofCluster(command: Command, reachesStore: boolean): Command {
 
 /** Defines `host` without an action. */
 export function defineHost(program: Command): Command {
-  const host = withBalancerPool(withNodeGrace(withPodRangeFlags(ofCluster(program.command('host'), true))));
+  const host = withBalancerPool(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true))));
   return withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
-    .option('--data <dir>', 'Directory for the log', folderName, './.troupe/host')
+    .option('--data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
     .option('--rebalance', `${rebalanceHelp}; must match on all hosts`)
     .option('--service-cidr <range>', serviceRangeHelp)
-    .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
+    .addOption(new Option('--edge <switch>', ingressProxyHelp).choices(['on', 'off']))
     .addHelpText(
       'after',
       examples('host', ['--name host-1 --bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379']),
@@ -155,10 +159,10 @@ export function defineHost(program: Command): Command {
 
 /** Defines `gateway` without an action. */
 export function defineGateway(program: Command): Command {
-  return withAccessFlags(ofCluster(program.command('gateway'), true))
+  return withAccessFlags(withClusterFlags(program.command('gateway'), true))
     .description('Run a stateless Kubernetes API server')
-    .option('--data <dir>', 'Directory for the log and the kubeconfig', folderName, './.troupe/gateway')
-    .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', hostAndPort)
+    .option('--data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
+    .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', parseHostAndPort)
     .option('--service-cidr <ranges>', `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`)
     .option(
       '--apiserver-cert-extra-sans <list>',
@@ -173,10 +177,14 @@ export function defineGateway(program: Command): Command {
 
 /** Defines `node` without an action. */
 export function defineNode(program: Command): Command {
-  return withNodeRegistration(withEdgeFlags(ofCluster(program.command('node'), false)))
+  return withNodeRegistration(withIngressProxyFlags(withClusterFlags(program.command('node'), false)))
     .description("Run the node agent, which runs this machine's pods")
-    .option('--data <dir>', 'Data directory for pods, volumes and the log', folderName, './.troupe/node')
-    .option('--runtime <name>', 'Container runtime: docker or simulated (default: docker if available)', runtimeName)
+    .option('--data <dir>', 'Data directory for pods, volumes and the log', parseDirectory, './.troupe/node')
+    .option(
+      '--runtime <name>',
+      'Container runtime: docker or simulated (default: docker if available)',
+      parseRuntimeName,
+    )
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
@@ -200,20 +208,20 @@ export function defineNode(program: Command): Command {
     );
 }
 
-function durability(text: string): string {
+function parseDurability(text: string): string {
   if (!['memory', 'fsync', 'replicated'].includes(text))
     throw new InvalidArgumentError('Must be memory, fsync or replicated.');
   return text;
 }
 
-function hostAndPort(text: string): { host: string; port: number } {
+function parseHostAndPort(text: string): { host: string; port: number } {
   const match = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text);
   const port = Number(match?.[3]);
   if (!match || port > 65_535) throw new InvalidArgumentError('Must be HOST:PORT, such as 127.0.0.1:6443 or [::1]:0.');
   return { host: match[1] ?? match[2] ?? '', port };
 }
 
-function runtimeName(text: string): string {
+function parseRuntimeName(text: string): string {
   if (text !== 'docker' && text !== 'simulated') throw new InvalidArgumentError('Must be docker or simulated.');
   return text;
 }

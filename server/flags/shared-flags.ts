@@ -2,12 +2,12 @@
 import { type Command, InvalidArgumentError } from 'commander';
 
 /** Rejects an empty path, such as an unset shell variable produces, because it would mean the current directory. */
-export function folderName(text: string): string {
+export function parseDirectory(text: string): string {
   if (text === '') throw new InvalidArgumentError('Must not be empty.');
   return text;
 }
 
-export const upTo = (max: number) => (text: string) => {
+export const integerUpTo = (max: number) => (text: string) => {
   const count = Number(text);
   if (!Number.isInteger(count) || count < 1 || count > max)
     throw new InvalidArgumentError(`Must be an integer from 1 to ${max}.`);
@@ -20,5 +20,5 @@ export const withCertificateYears = (command: Command): Command =>
   command.option(
     '--certificate-years <count>',
     'Validity in years of newly issued certificates, including the one in the kubeconfig (default: 1)',
-    upTo(certificateYearsMax),
+    integerUpTo(certificateYearsMax),
   );

@@ -4,12 +4,18 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { mountsBelow } from '../../node-agent/volumes/mounts.js';
 import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
-import { commandLine, dataFlag, shownPath } from '../process/command-line.js';
-import { claimsWithVolumes, deletionOrder, isClusterFolder, isOwn, refuseForeign } from '../node/data-folder.js';
-import { DockerTraces } from './docker-traces.js';
+import { commandLine, dataFlag, displayPath } from '../process/command-line.js';
+import {
+  claimsWithVolumes,
+  deletionOrder,
+  isDataDirectory,
+  isClusterFile,
+  assertWritable,
+} from '../node/data-directory.js';
+import { DockerCleanup } from './docker-cleanup.js';
 import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../process/machine-directories.js';
 import { Progress } from '../process/progress.js';
-import { agreed, isAnybodyThere } from '../process/question.js';
+import { confirm, isInteractive } from '../process/prompt.js';
 import { type RunFile, removeRunFile, runningCluster } from '../process/run-file.js';
 
 export interface DownOptions {
@@ -33,39 +39,42 @@ export async function down(options: DownOptions): Promise<void> {
 /** Like `down`, for use by other commands: returns the summary instead of printing it. */
 export async function takeDown({ data, purge, keepPods, yes }: DownOptions, progress: Progress): Promise<string> {
   const dataFolder = path.resolve(data);
-  const shown = shownPath(dataFolder);
-  if (existsSync(dataFolder)) refuseForeign(dataFolder);
-  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isOwn)) return `No cluster found in ${shown}.`;
-  if (!isClusterFolder(dataFolder)) throw new Error(`${shown} is not a Troupe data directory; nothing was changed`);
+  const shown = displayPath(dataFolder);
+  if (existsSync(dataFolder)) assertWritable(dataFolder);
+  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isClusterFile)) return `No cluster found in ${shown}.`;
+  if (!isDataDirectory(dataFolder)) throw new Error(`${shown} is not a Troupe data directory; nothing was changed`);
   if (purge && isWithin(process.cwd(), dataFolder))
     throw new Error(`cannot delete ${shown} while it contains the working directory; nothing was changed`);
   const running = runningCluster(dataFolder);
   const claims = purge ? claimsWithVolumes(dataFolder) : [];
   if (claims.length > 0)
     progress.say(`The data directory holds the volumes of these PersistentVolumeClaims: ${shortList(claims)}.`);
-  if (running && purge && !yes && !(await mayDelete(running, dataFolder))) return 'Nothing was changed.';
-  if (!running && claims.length > 0 && !yes && isAnybodyThere() && !(await agreed('Delete them too?', false)))
+  if (running && purge && !yes && !(await confirmPurge(running, dataFolder))) return 'Nothing was changed.';
+  if (!running && claims.length > 0 && !yes && isInteractive() && !(await confirm('Delete them too?', false)))
     return 'Nothing was changed.';
   if (running) await progress.step(`Stopping Troupe (process ${running.pid})`, () => stop(running, dataFolder));
   removeRunFile(dataFolder);
   if (keepPods)
     return `Pods keep running. \`${commandLine('up', dataFlag(dataFolder))}\` manages them again, with the same or different flags.`;
   await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(dataFolder);
-  const traces = new DockerTraces(dataFolder, progress);
-  await traces.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
+  const cleanup = new DockerCleanup(dataFolder, progress);
+  await cleanup.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
   try {
-    await traces.asRoot({ kind: 'unmount', path: path.join(dataFolder, 'pods') });
-    await leavePlugins(dataFolder, purge);
+    await cleanup.asRoot({ kind: 'unmount', path: path.join(dataFolder, 'pods') });
+    await cleanUpKubeletDirectory(dataFolder, purge);
     if (purge)
-      await (await import('./kubeconfig-removal.js')).removeSaying(path.join(dataFolder, 'admin.kubeconfig'), progress);
-    return purge ? await deleteState(dataFolder, traces.asRoot) : whatStays(dataFolder);
+      await (await import('./kubeconfig-removal.js')).removeAndReport(
+        path.join(dataFolder, 'admin.kubeconfig'),
+        progress,
+      );
+    return purge ? await deleteState(dataFolder, cleanup.asRoot) : describeKeptData(dataFolder);
   } finally {
-    traces.end();
+    cleanup.close();
   }
 }
 
 /** Only a cluster run by root has files in the kubelet directory. */
-async function leavePlugins(dataFolder: string, purge: boolean | undefined): Promise<void> {
+async function cleanUpKubeletDirectory(dataFolder: string, purge: boolean | undefined): Promise<void> {
   if (process.geteuid?.() !== 0) return;
   const { removePodDirectories } = await import('../../node-agent/volumes/csi/kubelet-pod-directories.js');
   const { kubeletFolder, leaveKubeletFolder } = await import('../../node-agent/volumes/csi/kubelet-folder.js');
@@ -74,17 +83,17 @@ async function leavePlugins(dataFolder: string, purge: boolean | undefined): Pro
 }
 
 /** Asks for confirmation. Throws in a non-interactive session. */
-async function mayDelete({ pid, url }: RunFile, dataFolder: string): Promise<boolean> {
-  const cluster = `cluster in ${shownPath(dataFolder)} is running (process ${pid}, ${url})`;
-  if (isAnybodyThere()) return agreed(`The ${cluster}. Stop it and delete its data?`, false);
+async function confirmPurge({ pid, url }: RunFile, dataFolder: string): Promise<boolean> {
+  const cluster = `cluster in ${displayPath(dataFolder)} is running (process ${pid}, ${url})`;
+  if (isInteractive()) return confirm(`The ${cluster}. Stop it and delete its data?`, false);
   const stopping = commandLine('down', dataFlag(dataFolder));
   throw new Error(`the ${cluster}: stop it first (${stopping}), or add --yes; nothing was changed`);
 }
 
-function whatStays(dataFolder: string): string {
+function describeKeptData(dataFolder: string): string {
   const ofCluster = dataFlag(dataFolder);
   const [again, purge] = [commandLine('up', ofCluster), commandLine('down', [...ofCluster, '--purge'])];
-  return `The data is kept in ${shownPath(dataFolder)}: \`${again}\` starts the cluster again, \`${purge}\` deletes it.`;
+  return `The data is kept in ${displayPath(dataFolder)}: \`${again}\` starts the cluster again, \`${purge}\` deletes it.`;
 }
 
 /** Returns a summary for the user. */
@@ -96,20 +105,20 @@ async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string
   const isStoreElsewhere =
     existsSync(store) && (lstatSync(store).isSymbolicLink() || isMountPoint(realpathSync(store)));
   if (isStoreElsewhere) own.splice(own.indexOf(store), 1);
-  await refuseMounts(own);
+  await assertNoMounts(own);
   const left = isStoreElsewhere ? emptyDirectory(store) : [];
   if (left.length > 0) throw new Error(left.join('; '));
   for (const file of own) await asRoot({ kind: 'remove', path: file });
-  const others = names.filter((name) => !isOwn(name) && name !== LOST_AND_FOUND);
+  const others = names.filter((name) => !isClusterFile(name) && name !== LOST_AND_FOUND);
   if (others.length > 0)
-    return `Deleted the cluster. Kept unrelated files in ${shownPath(dataFolder)}: ${others.join(', ')}.`;
-  return removedEmpty(dataFolder)
-    ? `Deleted ${shownPath(dataFolder)}.`
-    : `Deleted the cluster in ${shownPath(dataFolder)}.`;
+    return `Deleted the cluster. Kept unrelated files in ${displayPath(dataFolder)}: ${others.join(', ')}.`;
+  return tryRemoveDirectory(dataFolder)
+    ? `Deleted ${displayPath(dataFolder)}.`
+    : `Deleted the cluster in ${displayPath(dataFolder)}.`;
 }
 
 /** Returns false if the directory cannot be removed, because it is a mount point or its parent is not writable. */
-function removedEmpty(folder: string): boolean {
+function tryRemoveDirectory(folder: string): boolean {
   try {
     rmdirSync(folder);
     return true;
@@ -119,7 +128,7 @@ function removedEmpty(folder: string): boolean {
 }
 
 /** A recursive delete would descend into mounts, whose data is not the cluster's. */
-async function refuseMounts(paths: readonly string[]): Promise<void> {
+async function assertNoMounts(paths: readonly string[]): Promise<void> {
   const inside = (await Promise.all(paths.map((one) => mountsBelow(one)))).flat();
   if (inside.length > 0) throw new Error(`${inside.join(', ')} is still mounted, so nothing was deleted`);
 }

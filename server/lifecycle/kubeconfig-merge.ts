@@ -8,13 +8,13 @@ import path from 'node:path';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap } from 'yaml';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { shellWord } from '../process/command-line.js';
-import { changeFile } from '../process/locked-file.js';
+import { editLockedFile } from '../process/locked-file.js';
 import type { Progress } from '../process/progress.js';
 
 const sections = { clusters: 'cluster', contexts: 'context', users: 'user' } as const;
 type Section = keyof typeof sections;
 
-export const authority = 'certificate-authority-data';
+export const CA_DATA_FIELD = 'certificate-authority-data';
 
 /** This schema parses every scalar as a string, so that numbers and dates keep their spelling. */
 const asWritten = { schema: 'failsafe' } as const;
@@ -25,7 +25,7 @@ export interface Merged {
 }
 
 /** Prints failures instead of throwing, because the cluster runs either way. */
-export async function mergeSaying(clusterFile: string, progress: Progress): Promise<void> {
+export async function mergeAndReport(clusterFile: string, progress: Progress): Promise<void> {
   try {
     const { file, context } = await mergeKubeconfig(clusterFile);
     progress.say(`\nAdded the cluster to ${file}: kubectl --context ${shellWord(context)} get nodes`);
@@ -43,10 +43,10 @@ export async function mergeKubeconfig(clusterFile: string, environment = process
   const file = userFile(environment);
   let context = '';
   makeFolder(path.dirname(file), 0o700);
-  await changeFile(file, (text) => {
+  await editLockedFile(file, (text) => {
     const target = readConfig(text, file);
     context = add(source, target);
-    return writtenLike(text, target);
+    return serializeLike(text, target);
   });
   return { file, context };
 }
@@ -59,7 +59,7 @@ export function userFile({ KUBECONFIG, HOME }: NodeJS.ProcessEnv): string {
 }
 
 /** Serializes `config` with the list indentation of `text`. kubectl does not indent lists. */
-export const writtenLike = (text: string, config: Document): string =>
+export const serializeLike = (text: string, config: Document): string =>
   config.toString({ lineWidth: 0, indentSeq: text !== '' && !/^- /m.test(text) });
 
 export function readConfig(text: string, file: string): Document {
@@ -85,11 +85,11 @@ function add(source: Document, target: Document): string {
 /** Returns the cluster's own name, with a suffix if another cluster has it. Clusters are identified by their CA. */
 function freeName(source: Document, target: Document): string {
   const wanted = String(source.get('current-context'));
-  const ca = source.getIn(['clusters', 0, 'cluster', authority]);
+  const ca = source.getIn(['clusters', 0, 'cluster', CA_DATA_FIELD]);
   for (let i = 1; ; i++) {
     const name = i === 1 ? wanted : `${wanted}-${i}`;
     const taken = [entry(target, 'clusters', name), entry(target, 'contexts', name)];
-    if (taken.every((one) => one === undefined) || taken[0]?.getIn(['cluster', authority]) === ca) return name;
+    if (taken.every((one) => one === undefined) || taken[0]?.getIn(['cluster', CA_DATA_FIELD]) === ca) return name;
   }
 }
 

@@ -1,12 +1,12 @@
 /** `troupe down --purge`: removes the deleted cluster from the user's kubeconfig, preserving everything else. */
 import { existsSync, readFileSync } from 'node:fs';
 import { type Document, isMap, isSeq, type YAMLMap } from 'yaml';
-import { authority, readConfig, userFile, writtenLike } from './kubeconfig-merge.js';
-import { changeFile, readText } from '../process/locked-file.js';
+import { CA_DATA_FIELD, readConfig, userFile, serializeLike } from './kubeconfig-merge.js';
+import { editLockedFile, readText } from '../process/locked-file.js';
 import type { Progress } from '../process/progress.js';
 
 /** Prints failures instead of throwing, because the cluster is deleted either way. */
-export async function removeSaying(clusterFile: string, progress: Progress): Promise<void> {
+export async function removeAndReport(clusterFile: string, progress: Progress): Promise<void> {
   try {
     const contexts = await removeFromKubeconfig(clusterFile);
     if (contexts.length > 0) progress.say(`Removed from ${userFile(process.env)}: context ${contexts.join(', ')}.`);
@@ -20,20 +20,20 @@ export async function removeFromKubeconfig(clusterFile: string, environment = pr
   const file = userFile(environment);
   if (!existsSync(clusterFile) || !existsSync(file)) return [];
   const own = readConfig(readFileSync(clusterFile, 'utf8'), clusterFile);
-  const ca = own.getIn(['clusters', 0, 'cluster', authority]);
+  const ca = own.getIn(['clusters', 0, 'cluster', CA_DATA_FIELD]);
   if (typeof ca !== 'string' || !readText(file).includes(ca)) return [];
   let contexts: string[] = [];
-  await changeFile(file, (text) => {
+  await editLockedFile(file, (text) => {
     const config = readConfig(text, file);
     contexts = remove(config, ca);
-    return writtenLike(text, config);
+    return serializeLike(text, config);
   });
   return contexts;
 }
 
 /** Keeps a user that another cluster's context refers to. */
 function remove(config: Document, ca: string): string[] {
-  const clusters = take(config, 'clusters', (entry) => entry.getIn(['cluster', authority]) === ca).map(nameOf);
+  const clusters = take(config, 'clusters', (entry) => entry.getIn(['cluster', CA_DATA_FIELD]) === ca).map(nameOf);
   const contexts = take(config, 'contexts', (entry) => clusters.includes(String(entry.getIn(['context', 'cluster']))));
   const users = contexts.map(userOf);
   const needed = entries(config, 'contexts').map(userOf);

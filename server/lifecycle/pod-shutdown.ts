@@ -22,11 +22,11 @@ export interface PodShutdownOptions {
   readonly dataFolder: string;
 }
 
-const tellEveryMs = 5_000;
+const reportEveryMs = 5_000;
 const namedMax = 5;
 
 /** Prints the longest possible wait, and every few seconds the pods that remain. Throws RuntimeError. */
-export async function endPods(options: PodShutdownOptions): Promise<void> {
+export async function terminatePods(options: PodShutdownOptions): Promise<void> {
   const { docker, clusterId, clock, asRoot, dataFolder, progress } = options;
   const known = (await new FileAgentState(path.join(dataFolder, 'agent.json')).load())?.pods ?? [];
   const logger = silentLogger;
@@ -36,19 +36,19 @@ export async function endPods(options: PodShutdownOptions): Promise<void> {
   for (const nodeName of await nodesInDocker(docker, clusterId, clock)) {
     const runtime = new DockerRuntime({ docker, nodeName, clusterId, clock, logger, asRoot });
     const services = { runtime, clock, logger, transport: new NetworkProbeTransport(), event };
-    await told(await NodeShutdown.of(services, known), progress);
+    await runWithProgress(await NodeShutdown.of(services, known), progress);
     await runtime.close();
   }
 }
 
-async function told(shutdown: NodeShutdown, progress: Progress): Promise<void> {
+async function runWithProgress(shutdown: NodeShutdown, progress: Progress): Promise<void> {
   const { length } = shutdown.left;
   if (length === 0) return;
   // This interval also keeps the process alive, which the clock's timers do not.
-  const telling = setInterval(() => progress.say(`Still terminating: ${shortened(shutdown.left)}`), tellEveryMs);
+  const reporting = setInterval(() => progress.say(`Still terminating: ${shortened(shutdown.left)}`), reportEveryMs);
   const what = length === 1 ? 'Terminating 1 pod' : `Terminating ${length} pods`;
   await progress.step(`${what} (at most ${shutdown.secondsMax} s)`, () => shutdown.run());
-  clearInterval(telling);
+  clearInterval(reporting);
   if (shutdown.left.length > 0) progress.say(`Killing pods that did not terminate: ${shortened(shutdown.left)}`);
 }
 

@@ -12,11 +12,11 @@ export interface RunningCluster {
   readonly since: Date;
 }
 
-const defaultFolder = './.troupe';
+const defaultDataDirectory = './.troupe';
 
 /** Sorted by data directory. Empty on systems without /proc. */
 export function runningClusters(processes = '/proc'): RunningCluster[] {
-  const folders = new Set(pidsIn(processes).flatMap((pid) => foldersOf(path.join(processes, pid))));
+  const folders = new Set(pidsIn(processes).flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))));
   return [...folders].toSorted().flatMap((folder) => {
     const run = runningCluster(folder);
     return run ? [{ folder, run, since: statSync(path.join(folder, 'run.json')).mtime }] : [];
@@ -28,7 +28,7 @@ export function troupeProcesses(processes: string): { entry: string; words: read
   return pidsIn(processes).flatMap((pid) => {
     const entry = path.join(processes, pid);
     try {
-      const words = wordsOf(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
+      const words = argumentsOf(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
       return words ? [{ entry, words }] : [];
     } catch {
       return []; // It has just exited.
@@ -36,7 +36,7 @@ export function troupeProcesses(processes: string): { entry: string; words: read
   });
 }
 
-function wordsOf(line: readonly string[]): readonly string[] | undefined {
+function argumentsOf(line: readonly string[]): readonly string[] | undefined {
   const program = line.findIndex((word) => /(^|\/)(bundle|cli)\/main\.js$/.test(word));
   return program === -1 ? undefined : line.slice(program + 1);
 }
@@ -53,9 +53,9 @@ function pidsIn(processes: string): string[] {
  * Returns the data directory of a `troupe up` process, or nothing if the process is something else, has exited or
  * belongs to another user.
  */
-function foldersOf(entry: string): string[] {
+function dataDirectoriesOf(entry: string): string[] {
   try {
-    const data = dataOf(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
+    const data = parseDataFlag(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
     return data === undefined ? [] : [path.resolve(readlinkSync(path.join(entry, 'cwd')), data)];
   } catch {
     return [];
@@ -63,12 +63,12 @@ function foldersOf(entry: string): string[] {
 }
 
 /** Returns the data directory of a `troupe up` command line, or undefined for any other command. */
-export function dataOf(line: readonly string[]): string | undefined {
-  const words = wordsOf(line);
+export function parseDataFlag(line: readonly string[]): string | undefined {
+  const words = argumentsOf(line);
   const [command = 'up', ...rest] = words ?? [];
   if (!words || (command !== 'up' && !command.startsWith('-'))) return undefined;
   const args = [command, ...rest];
   const at = args.findLastIndex((word) => word === '--data' || word.startsWith('--data='));
-  if (at === -1) return defaultFolder;
+  if (at === -1) return defaultDataDirectory;
   return args[at] === '--data' ? args[at + 1] : args[at]?.slice('--data='.length);
 }

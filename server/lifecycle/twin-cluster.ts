@@ -7,7 +7,7 @@ import { knownClusterId } from '../node/cluster-id.js';
 import { runningClusters } from './running-clusters.js';
 
 /** Returns the data directory of another running cluster with the same ID and the docker runtime. */
-export function runningTwin(dataFolder: string): string | undefined {
+export function findRunningOriginal(dataFolder: string): string | undefined {
   const clusterId = knownClusterId(dataFolder);
   if (clusterId === undefined) return undefined;
   const own = realpathSync(dataFolder);

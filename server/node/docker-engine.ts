@@ -7,16 +7,16 @@ import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { type DockerAddress, dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
-import { machineSocket } from './chosen-docker.js';
+import { systemSocket } from './docker-address.js';
 import { installDebianPackages, runVisibly } from '../process/debian-install.js';
 import type { Progress } from '../process/progress.js';
-import { agreed, isAnybodyThere } from '../process/question.js';
+import { confirm, isInteractive } from '../process/prompt.js';
 
 export type Engine =
   | { readonly kind: 'answers'; readonly docker: DockerAddress }
   | { readonly kind: 'absent'; readonly why: string };
 
-interface Installing {
+interface InstallOptions {
   /** Install without asking. Without this, nothing is installed in a non-interactive session. */
   readonly assumeYes: boolean;
   readonly progress: Progress;
@@ -28,7 +28,7 @@ interface Installing {
  * The Debian packages for the engine, the Service network and the demo. Each maps to an executable whose presence shows
  * that the software is installed, by whatever means.
  */
-export const enginePrograms: Readonly<Record<string, string>> = {
+export const engineExecutables: Readonly<Record<string, string>> = {
   'docker.io': 'dockerd',
   iptables: 'iptables',
   'busybox-static': 'busybox',
@@ -36,7 +36,7 @@ export const enginePrograms: Readonly<Record<string, string>> = {
   nftables: 'nft',
   ipvsadm: 'ipvsadm',
 };
-export const enginePackages = Object.keys(enginePrograms);
+export const enginePackages = Object.keys(engineExecutables);
 
 const startTriesMax = 100;
 const startPauseMs = 300;
@@ -45,14 +45,14 @@ const answerDeadlineMs = 3_000;
 /** Only the system engine is ever installed or started. Any other engine is left to its owner. */
 export async function ensureEngine(
   docker: DockerAddress,
-  options: Installing & { readonly dataFolder: string },
+  options: InstallOptions & { readonly dataFolder: string },
 ): Promise<Engine> {
-  const why = await whySilent(docker);
+  const why = await findEngineProblem(docker);
   if (why === undefined) return { kind: 'answers', docker };
-  const isOurs = 'socketPath' in docker && docker.socketPath.replace(/^\/run\//, '/var/run/') === machineSocket;
+  const isOurs = 'socketPath' in docker && docker.socketPath.replace(/^\/run\//, '/var/run/') === systemSocket;
   if (!isOurs || process.platform !== 'linux') return { kind: 'absent', why };
   if (process.getuid?.() !== 0) return { kind: 'absent', why: withoutRoot(why) };
-  const whyMissing = await whyNotInstalled(options);
+  const whyMissing = await installEngine(options);
   return whyMissing === undefined ? startDaemon(docker, options) : { kind: 'absent', why: whyMissing };
 }
 
@@ -63,13 +63,17 @@ const withoutRoot = (why: string): string =>
  * Installs the Debian packages if the user agrees, but starts nothing. Returns why dockerd is still missing, or
  * undefined if it is installed.
  */
-export async function whyNotInstalled({ assumeYes, progress, has = onPath }: Installing): Promise<string | undefined> {
+export async function installEngine({
+  assumeYes,
+  progress,
+  has = onPath,
+}: InstallOptions): Promise<string | undefined> {
   if (has('dockerd')) return undefined;
   const why = 'dockerd is not installed';
   if (!has('apt-get')) return why;
-  if (!assumeYes && !isAnybodyThere()) return `${why} (pass --yes to install Debian's docker.io)`;
+  if (!assumeYes && !isInteractive()) return `${why} (pass --yes to install Debian's docker.io)`;
   const question = "No Docker Engine is installed. Install Debian's docker.io with apt-get?";
-  if (!assumeYes && !(await agreed(question, true))) return why;
+  if (!assumeYes && !(await confirm(question, true))) return why;
   await installDebianPackages(enginePackages, progress);
   return has('dockerd') ? undefined : why;
 }
@@ -83,9 +87,9 @@ async function startDaemon(
   await progress.step('Starting dockerd', async () => {
     if (hasSystemd) await runVisibly('systemctl', ['start', 'docker']);
     else startDetached(logPath);
-    for (let tries = 0; tries < startTriesMax && !(await answers(docker)); tries++) await pause(startPauseMs);
+    for (let tries = 0; tries < startTriesMax && !(await isEngineReachable(docker)); tries++) await pause(startPauseMs);
   });
-  if (await answers(docker)) return { kind: 'answers', docker };
+  if (await isEngineReachable(docker)) return { kind: 'answers', docker };
   return { kind: 'absent', why: `dockerd failed to start; see ${hasSystemd ? 'journalctl -u docker' : logPath}` };
 }
 
@@ -100,10 +104,11 @@ function startDetached(logPath: string): void {
   closeSync(log);
 }
 
-export const answers = async (docker: DockerAddress): Promise<boolean> => (await whySilent(docker)) === undefined;
+export const isEngineReachable = async (docker: DockerAddress): Promise<boolean> =>
+  (await findEngineProblem(docker)) === undefined;
 
 /** Returns why the engine does not respond to a ping, or undefined if it does. */
-export async function whySilent(docker: DockerAddress): Promise<string | undefined> {
+export async function findEngineProblem(docker: DockerAddress): Promise<string | undefined> {
   const { protocol, ...connection } = dockerOptions(docker);
   const { get } = protocol === 'https' ? await import('node:https') : http;
   return new Promise((resolve) => {
@@ -111,13 +116,13 @@ export async function whySilent(docker: DockerAddress): Promise<string | undefin
       response.resume();
       resolve(response.statusCode === 200 ? undefined : `the server at ${dockerHostOf(docker)} is not a Docker Engine`);
     });
-    request.on('error', (error) => resolve(whyFailed(docker, error)));
+    request.on('error', (error) => resolve(describePingError(docker, error)));
     request.on('timeout', () => request.destroy());
   });
 }
 
 /** Distinguishes a missing permission from a missing engine. */
-function whyFailed(docker: DockerAddress, { code, message }: NodeJS.ErrnoException): string {
+function describePingError(docker: DockerAddress, { code, message }: NodeJS.ErrnoException): string {
   const place = dockerHostOf(docker);
   if (code === 'EACCES')
     return `permission denied for the Docker Engine at ${place}: add this user to the docker group (as root: usermod -aG docker USER), then log in again`;
@@ -125,10 +130,10 @@ function whyFailed(docker: DockerAddress, { code, message }: NodeJS.ErrnoExcepti
   return `no Docker Engine is reachable at ${place}${isPlain ? '' : ` (${message})`}`;
 }
 
-export const onPath = (program: string): boolean => programOnPath(program) !== undefined;
+export const onPath = (program: string): boolean => findExecutable(program) !== undefined;
 
 /** Returns an executable's absolute path. Skips node_modules/.bin, where `nft` is an unrelated JavaScript tool. */
-export function programOnPath(program: string): string | undefined {
+export function findExecutable(program: string): string | undefined {
   const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
     .split(':')
     .filter((one) => !one.endsWith('/node_modules/.bin'));

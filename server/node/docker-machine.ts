@@ -16,13 +16,13 @@ import { policyAnnotation } from '../../networking/policies/enforcement.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
-import { loginFiles } from './chosen-docker.js';
-import type { Machine, MachineOptions, MachineParts } from './machine.js';
+import { registryCredentialFiles } from './docker-address.js';
+import type { Machine, MachineOptions, MachineDependencies } from './machine.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
-import { careOf, defaultThresholds } from './machine-care.js';
-import { openEdge } from './machine-edge.js';
+import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
+import { openIngressProxy } from './machine-ingress-proxy.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
-import { guardedLinksOf, hostPortsOf, openNetwork } from './machine-network.js';
+import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 
@@ -44,7 +44,7 @@ export async function loadDocker() {
   return { DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost };
 }
 
-async function credentialsOf({ providers }: DockerOptions, { clock, logger }: MachineParts) {
+async function credentialsOf({ providers }: DockerOptions, { clock, logger }: MachineDependencies) {
   if (!providers) return undefined;
   const { CredentialProviders } = await import('../../node-agent/containers/credential-providers.js');
   return new CredentialProviders(providers, clock, logger);
@@ -53,7 +53,7 @@ async function credentialsOf({ providers }: DockerOptions, { clock, logger }: Ma
 export async function startDocker(
   machine: DockerOptions,
   nodeName: string,
-  parts: MachineParts,
+  deps: MachineDependencies,
   agents: NodeAgentOptions,
 ): Promise<Machine> {
   const {
@@ -67,14 +67,14 @@ export async function startDocker(
   } = machine;
   const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network] = await Promise.all([
     loadDocker(),
-    openNetwork(parts, serviceDriver),
+    openNetwork(deps, serviceDriver),
   ]);
-  const { bus, clock, random, turn, logger, clusterId, policies = true } = parts;
-  const thresholds = chosen ?? defaultThresholds(parts.isControlPlane);
+  const { bus, clock, random, turn, logger, clusterId, policies = true } = deps;
+  const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const root = await containedRoot({ docker, clusterId, clock });
   const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
-  const guarded = await guardedLinksOf({ ...parts, policies }, network);
-  const hostPorts = await hostPortsOf(parts, network);
+  const guarded = await openGuardedLinks({ ...deps, policies }, network);
+  const hostPorts = await openHostPorts(deps, network);
   const runtime = new DockerRuntime({
     docker,
     nodeName,
@@ -83,36 +83,36 @@ export async function startDocker(
     logger,
     interfaces: guarded ?? network?.links,
     hostPorts,
-    loginFiles: loginFiles(),
-    credentials: await credentialsOf(machine, parts),
+    loginFiles: registryCredentialFiles(),
+    credentials: await credentialsOf(machine, deps),
     ...privileges,
     ...(root && { startAsRoot: root.start }),
   });
-  const plugins = root ? undefined : await nodePlugins(parts, (drivers) => agent.tellDrivers(drivers));
+  const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.tellDrivers(drivers));
   const volumes = new DiskVolumes({
     plugins,
-    published: root ? undefined : await publishedVolumes(parts),
-    root: path.join(parts.dataFolder, 'pods'),
+    published: root ? undefined : await publishedVolumes(deps),
+    root: path.join(deps.dataFolder, 'pods'),
     clock,
     ...privileges,
     allocatable: () => ({
       cpuMillis: availableParallelism() * 1_000,
       memoryBytes: totalmem(),
-      ephemeralStorageBytes: valueOf(diskOf(parts.dataFolder)),
+      ephemeralStorageBytes: valueOf(diskOf(deps.dataFolder)),
     }),
   });
   const addresses = addressesOf(nodeName);
-  const capacity = { 'ephemeral-storage': diskOf(parts.dataFolder) };
+  const capacity = { 'ephemeral-storage': diskOf(deps.dataFolder) };
   const isDnsExternal = machine.dns === 'external';
-  const dns = isDnsExternal ? undefined : await openNodeDns(docker, parts, upstream);
-  const dnsServer = isDnsExternal ? await externalDnsAddress(parts, network !== undefined) : dns?.address;
+  const dns = isDnsExternal ? undefined : await openNodeDns(docker, deps, upstream);
+  const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
   const options: NodeAgentOptions = {
     ...agents,
     clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
     serviceLinks: true,
     ...machineIds(),
     addresses,
-    podsMax: Math.min(podsMaxOf(totalmem()), parts.isOneOfMany && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
+    podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
     network: () => toNetworkCondition(network?.taken),
     edge: () => edge.said,
     volumesInUse: () => plugins?.volumesInUse,
@@ -128,11 +128,12 @@ export async function startDocker(
       thresholds,
       reserved,
     ),
-    agentPort: await parts.openPort?.(nodeName, addresses[0]!.address),
+    agentPort: await deps.openPort?.(nodeName, addresses[0]!.address),
   };
-  const dataStore = new FileAgentState(path.join(parts.dataFolder, 'agent.json'));
-  const door = network && parts.isOneOfMany && !parts.openPodsApi ? await apiDoor(random, () => agent) : undefined;
-  const edge = openEdge(nodeName, edgeFlags, parts);
+  const dataStore = new FileAgentState(path.join(deps.dataFolder, 'agent.json'));
+  const tunnel =
+    network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
+  const edge = openIngressProxy(nodeName, edgeFlags, deps);
   const agent: NodeAgent = new NodeAgent({
     nodeName,
     bus,
@@ -148,12 +149,12 @@ export async function startDocker(
     isCountedOn: (address) => network?.links.getsClients?.(address) || edge.countsOn(address),
     host: new LinuxHost(
       addresses[0]!.address,
-      parts.dataFolder,
+      deps.dataFolder,
       (id) => runtime.stats(id),
       { network: network?.told, edge: edge.told, edgeMetrics: edge.metrics, edgeRequests: edge.lastRequests },
-      door && ((id, stream) => door.join(id, stream)),
+      tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
-    care: careOf(docker, parts, { thresholds, shutdownSeconds }),
+    care: createHousekeeping(docker, deps, { thresholds, shutdownSeconds }),
     options,
   });
   await dns?.answerFrom(agent.feeds, edge.placeFor);
@@ -162,24 +163,25 @@ export async function startDocker(
     return {
       node: nodeName,
       addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
-      api: await apiEndOf(gateway, parts, door),
+      api: await openApiEndpoint(gateway, deps, tunnel),
       isDnsExternal,
     };
   });
   guarded?.follow(agent.feeds);
-  edge.follow(agent, parts.edge?.isOff);
+  edge.follow(agent, deps.edge?.isOff);
   await plugins?.resume();
-  const isUndecided = parts.network === 'undecided';
-  const tellOfSwitch = isUndecided && (await import('./switching-on.js')).listenForSwitch(agent.feeds, parts);
+  const isUndecided = deps.network === 'undecided';
+  const reportSwitch =
+    isUndecided && (await import('./network-switch-preview.js')).previewNetworkSwitch(agent.feeds, deps);
   return {
     nodeNames: [nodeName],
-    registered: tellOfSwitch ? agent.start().then(tellOfSwitch) : agent.start(),
+    registered: reportSwitch ? agent.start().then(reportSwitch) : agent.start(),
     async stop() {
       await agent.stop();
       await edge.stop();
       plugins?.stop();
       await dns?.stop();
-      door?.close();
+      tunnel?.close();
       await network?.stop();
       await guarded?.stop();
       await hostPorts?.stop();
@@ -191,7 +193,7 @@ export async function startDocker(
 
 /** CSI drivers run as root, so only an agent that runs as root can call them. */
 async function nodePlugins(
-  { dataFolder, clock, logger }: MachineParts,
+  { dataFolder, clock, logger }: MachineDependencies,
   tell: NodePluginsParts['tell'],
 ): Promise<NodePlugins> {
   const { bootId = '' } = machineIds();
@@ -199,7 +201,7 @@ async function nodePlugins(
   return new Plugins({ dataFolder: path.resolve(dataFolder), clock, logger, bootId, tell, asRoot: performRootTask });
 }
 
-async function publishedVolumes({ dataFolder, logger }: MachineParts): Promise<PublishedVolumes> {
+async function publishedVolumes({ dataFolder, logger }: MachineDependencies): Promise<PublishedVolumes> {
   const [{ PublishedVolumes: Volumes }, { kubeletFolder }] = await Promise.all([
     import('../../node-agent/volumes/published-volumes.js'),
     import('../../node-agent/volumes/csi/kubelet-folder.js'),
@@ -208,18 +210,18 @@ async function publishedVolumes({ dataFolder, logger }: MachineParts): Promise<P
 }
 
 /** Creates the tunnel through which pods reach the API on a machine that has no gateway. */
-async function apiDoor(random: Random, agent: () => NodeAgent): Promise<ApiDoor> {
+async function createApiTunnel(random: Random, agent: () => NodeAgent): Promise<ApiDoor> {
   const { ApiDoor: Door } = await import('../../node-agent/network/machines/api-door.js');
   return new Door(random, (id) => agent().connectApi(id));
 }
 
-async function apiEndOf(
+async function openApiEndpoint(
   gateway: string,
-  { serviceRange, openPodsApi, logger }: MachineParts,
-  door: ApiDoor | undefined,
+  { serviceRange, openPodsApi, logger }: MachineDependencies,
+  tunnel: ApiDoor | undefined,
 ): Promise<ApiRoute | undefined> {
   const port = await (openPodsApi?.(gateway) ??
-    door?.open(gateway).catch((error: Error) => {
+    tunnel?.open(gateway).catch((error: Error) => {
       logger.warn(
         { gateway, error: error.message },
         'failed to open the API tunnel, pods on this node may be unable to reach the API',
@@ -227,7 +229,7 @@ async function apiEndOf(
       return undefined;
     }));
   if (port === undefined) return undefined;
-  return { ...apiServiceOf(serviceRange), end: { address: gateway, port }, ...(door && { isSpare: true }) };
+  return { ...apiServiceOf(serviceRange), end: { address: gateway, port }, ...(tunnel && { isSpare: true }) };
 }
 
 /** Returns a helper container for privileged tasks, or undefined if the agent runs as root. */

@@ -21,7 +21,7 @@ import type { Progress } from '../process/progress.js';
 
 export type NetworkSwitch = 'on' | 'off';
 
-interface KeptFile {
+interface PersistedNetwork {
   readonly network: NetworkSwitch;
   /** This node's pod CIDR, once it has had one. */
   readonly pods?: string;
@@ -34,11 +34,11 @@ interface KeptFile {
   readonly pods6?: string | undefined;
 }
 
-interface NetworkParts {
+interface NetworkDependencies {
   /** Absent if this node takes no part in the pod network. */
   readonly network?: NetworkSwitch | 'undecided';
   /** The cluster may have other nodes, so the control plane assigns this node's pod CIDR. */
-  readonly isOneOfMany?: boolean;
+  readonly isMultiNode?: boolean;
   readonly serviceRange: string;
   readonly services6?: string | undefined;
   readonly dataFolder: string;
@@ -74,15 +74,15 @@ export const networkFile = 'network.json';
 export const policyCheckpointFile = 'network-policies.json';
 
 /** Returns the setting from the flag or the last start, or `undecided` in a cluster created by an older version. */
-export function networkSwitch(
+export function resolveNetworkSwitch(
   dataFolder: string,
-  asked: NetworkSwitch | undefined,
+  requested: NetworkSwitch | undefined,
   isNew: boolean,
 ): NetworkSwitch | 'undecided' {
-  const kept = keptFile(dataFolder);
-  const network = asked ?? kept?.network ?? (isNew ? 'on' : undefined);
+  const persisted = readPersisted(dataFolder);
+  const network = requested ?? persisted?.network ?? (isNew ? 'on' : undefined);
   if (network === undefined) return 'undecided';
-  if (network !== kept?.network) keep(dataFolder, { ...kept, network });
+  if (network !== persisted?.network) persist(dataFolder, { ...persisted, network });
   return network;
 }
 
@@ -91,13 +91,13 @@ export function networkSwitch(
  * why.
  */
 export async function openNetwork(
-  parts: NetworkParts,
-  askedDriver?: ServiceDriver,
+  deps: NetworkDependencies,
+  requestedDriver?: ServiceDriver,
 ): Promise<MachineNetwork | undefined> {
-  const { network, dataFolder, progress, serviceRange: services } = parts;
-  const kept = keptFile(dataFolder);
+  const { network, dataFolder, progress, serviceRange: services } = deps;
+  const persisted = readPersisted(dataFolder);
   // If the network was on before, running pods still need their outbound rules, but stale Service rules must go.
-  if (network === undefined || (network === 'off' && kept?.pods === undefined)) return undefined;
+  if (network === undefined || (network === 'off' && persisted?.pods === undefined)) return undefined;
   const without = (why: string): undefined => {
     progress.say(`Service routing is disabled: ${why} (see docs/guides/services-and-dns.md).`);
   };
@@ -105,18 +105,19 @@ export async function openNetwork(
     return without('an older version created this cluster; start with --network on to enable it');
   if (process.geteuid?.() !== 0) return without('it requires root');
   const { NodeNetwork: Network, NoNetworkError } = await import('../../node-agent/network/node-network.js');
-  const driver = askedDriver ?? kept?.driver ?? (kept?.pods === undefined ? await usualDriver() : 'nftables');
+  const driver =
+    requestedDriver ?? persisted?.driver ?? (persisted?.pods === undefined ? await usualDriver() : 'nftables');
   // In a multi-node cluster, the control plane provides this later.
-  const { services6 = kept?.services6 } = parts;
-  const pods6 = kept?.pods6;
-  const options = { ...parts, pods: kept?.pods, pods6, services, services6, driver };
+  const { services6 = persisted?.services6 } = deps;
+  const pods6 = persisted?.pods6;
+  const options = { ...deps, pods: persisted?.pods, pods6, services, services6, driver };
   try {
-    if (network === 'on' && parts.isOneOfMany) return await openBesideOthers(options, parts);
+    if (network === 'on' && deps.isMultiNode) return await openMultiNodeNetwork(options, deps);
     const opened = await Network.open(options);
     const { pods } = opened;
-    if (pods !== kept?.pods || driver !== kept?.driver || services6 !== kept?.services6)
-      keep(dataFolder, { network, pods, pods6, driver, services, services6 });
-    if (network === 'on') return alone(opened);
+    if (pods !== persisted?.pods || driver !== persisted?.driver || services6 !== persisted?.services6)
+      persist(dataFolder, { network, pods, pods6, driver, services, services6 });
+    if (network === 'on') return asSingleNodeNetwork(opened);
     await opened.leadNowhere();
     return undefined;
   } catch (error) {
@@ -125,7 +126,7 @@ export async function openNetwork(
   }
 }
 
-const alone = (network: NodeNetwork): MachineNetwork => ({
+const asSingleNodeNetwork = (network: NodeNetwork): MachineNetwork => ({
   links: network.links,
   get taken() {
     return network.taken;
@@ -135,9 +136,9 @@ const alone = (network: NodeNetwork): MachineNetwork => ({
   stop: () => network.stop(),
 });
 
-async function openBesideOthers(
+async function openMultiNodeNetwork(
   options: NodeNetworkOptions,
-  { dataFolder, progress }: NetworkParts,
+  { dataFolder, progress }: NetworkDependencies,
 ): Promise<MachineNetwork> {
   const { ClusterNetwork } = await import('../../node-agent/network/machines/cluster-network.js');
   return ClusterNetwork.open({
@@ -145,7 +146,7 @@ async function openBesideOthers(
     machine: machineAddress(),
     machine6: machineAddress6(),
     onRanges: (ranges) =>
-      keep(dataFolder, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
+      persist(dataFolder, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
     say: (line) => progress.say(line),
   });
 }
@@ -154,26 +155,26 @@ async function openBesideOthers(
  * Undefined if this node does not enforce network policies. A node that has enforced them keeps doing so when its pod
  * network cannot be set up: only `--network off` switches them off.
  */
-export async function guardedLinksOf(
-  parts: NetworkParts & { readonly policies: boolean },
+export async function openGuardedLinks(
+  deps: NetworkDependencies & { readonly policies: boolean },
   network: MachineNetwork | undefined,
 ): Promise<GuardedLinks | undefined> {
-  const checkpointFile = path.join(parts.dataFolder, policyCheckpointFile);
-  const isEnforced = network ? true : parts.network === 'on' && existsSync(checkpointFile);
-  if (!parts.policies || !isEnforced) {
+  const checkpointFile = path.join(deps.dataFolder, policyCheckpointFile);
+  const isEnforced = network ? true : deps.network === 'on' && existsSync(checkpointFile);
+  if (!deps.policies || !isEnforced) {
     rmSync(checkpointFile, { force: true }); // It would be stale at a later start.
     return undefined;
   }
   const { GuardedLinks: Links } = await import('../../node-agent/network/policies/guarded-links.js');
-  return Links.open(network?.links, { ...parts, checkpointFile });
+  return Links.open(network?.links, { ...deps, checkpointFile });
 }
 
 /** Also needed after the network was switched off: the host ports of existing pods must be closed when they stop. */
-export async function hostPortsOf(
-  { dataFolder, clusterId, clock, logger }: NetworkParts,
+export async function openHostPorts(
+  { dataFolder, clusterId, clock, logger }: NetworkDependencies,
   network: MachineNetwork | undefined,
 ): Promise<NftHostPorts | undefined> {
-  if (!network && (keptFile(dataFolder)?.pods === undefined || process.geteuid?.() !== 0)) return undefined;
+  if (!network && (readPersisted(dataFolder)?.pods === undefined || process.geteuid?.() !== 0)) return undefined;
   const [{ NftHostPorts: Ports }, { portTableOf }] = await Promise.all([
     import('../../node-agent/network/host-ports/nft-host-ports.js'),
     import('../../node-agent/network/node-network.js'),
@@ -183,32 +184,36 @@ export async function hostPortsOf(
 
 /** Call this after the cluster's containers are removed. Idempotent. */
 export async function removeNetworkOf(dataFolder: string, clusterId: string): Promise<void> {
-  const kept = keptFile(dataFolder);
-  if (kept?.pods === undefined || process.geteuid?.() !== 0) return;
+  const persisted = readPersisted(dataFolder);
+  if (persisted?.pods === undefined || process.geteuid?.() !== 0) return;
   const { removeNetwork } = await import('../../node-agent/network/network-removal.js');
-  await removeNetwork(clusterId, { ...kept, pods: kept.pods, services: kept.services ?? DEFAULT_SERVICE_RANGE });
+  await removeNetwork(clusterId, {
+    ...persisted,
+    pods: persisted.pods,
+    services: persisted.services ?? DEFAULT_SERVICE_RANGE,
+  });
 }
 
-export const serviceRangeIn = (dataFolder: string): string | undefined => keptFile(dataFolder)?.services;
+export const readServiceRange = (dataFolder: string): string | undefined => readPersisted(dataFolder)?.services;
 
 /**
  * Persists the Service CIDR for the next start. Does nothing while the network is undecided, since such a cluster uses
  * the default.
  */
-export function keepServiceRange(dataFolder: string, services: string): void {
-  const kept = keptFile(dataFolder);
-  if (kept) keep(dataFolder, { ...kept, services });
+export function persistServiceRange(dataFolder: string, services: string): void {
+  const persisted = readPersisted(dataFolder);
+  if (persisted) persist(dataFolder, { ...persisted, services });
 }
 
-function keptFile(dataFolder: string): KeptFile | undefined {
+function readPersisted(dataFolder: string): PersistedNetwork | undefined {
   try {
-    return JSON.parse(readFileSync(path.join(dataFolder, networkFile), 'utf8')) as KeptFile;
+    return JSON.parse(readFileSync(path.join(dataFolder, networkFile), 'utf8')) as PersistedNetwork;
   } catch {
     return undefined;
   }
 }
 
-function keep(dataFolder: string, kept: KeptFile): void {
+function persist(dataFolder: string, persisted: PersistedNetwork): void {
   const file = path.join(dataFolder, networkFile);
-  writeFileAtomicSync(file, `${JSON.stringify(kept)}\n`, 0o644);
+  writeFileAtomicSync(file, `${JSON.stringify(persisted)}\n`, 0o644);
 }

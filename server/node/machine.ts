@@ -15,11 +15,11 @@ import type { Turn } from '../../runtime/process/turn.js';
 import { FLAG_LABELS_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import { STANDS_IN_FOR } from '../../schemas/kinds/storage/folder-volumes.js';
 import { dns1123Subdomain, labelValue } from '../../schemas/meta/names.js';
-import type { EdgeFlags } from '../flags/edge-flags.js';
+import type { IngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';
-import type { OpenNodePort } from '../api/node-port.js';
+import type { OpenKubeletPort } from '../api/kubelet-port.js';
 import type { OpenPodsApi } from '../api/pods-api.js';
 import type { Progress } from '../process/progress.js';
 
@@ -38,7 +38,7 @@ export type MachineOptions =
       readonly dns?: DnsChoice | undefined;
       readonly serviceDriver?: ServiceDriver | undefined;
       /** With `yes`, HAProxy is installed without asking. */
-      readonly edge?: EdgeFlags & { readonly yes?: boolean };
+      readonly edge?: IngressProxyFlags & { readonly yes?: boolean };
     }
   | {
       readonly runtime: 'simulated';
@@ -51,7 +51,7 @@ export type MachineOptions =
       readonly isStandIn?: boolean;
     };
 
-export interface MachineParts {
+export interface MachineDependencies {
   readonly progress: Pick<Progress, 'say'>;
   readonly bus: Bus;
   readonly clock: Clock;
@@ -73,13 +73,13 @@ export interface MachineParts {
   /** The IPv6 Service CIDR. Absent in an IPv4-only cluster. */
   readonly services6?: string | undefined;
   /** The control plane assigns this node's pod CIDR. */
-  readonly isOneOfMany?: boolean;
+  readonly isMultiNode?: boolean;
   /** Where the ingress proxy listens. `host` defaults to the machine's address. */
   readonly edge?: { readonly host?: string; readonly isOff?: boolean };
   /** Whether NetworkPolicies are enforced. */
   readonly policies?: boolean;
   /** Absent if this process has no gateway to serve the kubelet port. */
-  readonly openPort?: OpenNodePort;
+  readonly openPort?: OpenKubeletPort;
   /** Absent if pods can reach the API only through the endpoints of its Service. */
   readonly openPodsApi?: OpenPodsApi | undefined;
 }
@@ -96,27 +96,27 @@ export interface Machine {
  * Resolves once the nodes are registered, or after printing why they are not yet; they keep retrying in the background.
  * Throws if a node name is invalid.
  */
-export async function startMachine(options: MachineOptions, parts: MachineParts): Promise<Machine> {
-  const nodeNames = nodeNamesOf(options, parts.name);
-  const { bus, progress } = parts;
-  const apiService = apiServiceOf(parts.serviceRange);
+export async function startMachine(options: MachineOptions, deps: MachineDependencies): Promise<Machine> {
+  const nodeNames = nodeNamesOf(options, deps.name);
+  const { bus, progress } = deps;
+  const apiService = apiServiceOf(deps.serviceRange);
   const refusal = Promise.withResolvers<Error>();
   // The code that connects the bus reports an outage itself.
   const onRefusal = (error: Error) => void (bus.isConnected() && refusal.resolve(error));
-  const labels = { ...parts.registration?.labels, ...labelsOf(options, nodeNames, parts) };
-  const keys = Object.keys(parts.registration?.labels ?? {}).join();
+  const labels = { ...deps.registration?.labels, ...labelsOf(options, nodeNames, deps) };
+  const keys = Object.keys(deps.registration?.labels ?? {}).join();
   const annotations = keys === '' ? undefined : { [FLAG_LABELS_ANNOTATION]: keys };
-  const agents: NodeAgentOptions = { apiService, onRefusal, ...parts.registration, labels, annotations };
+  const agents: NodeAgentOptions = { apiService, onRefusal, ...deps.registration, labels, annotations };
   const machine =
     options.runtime === 'docker'
-      ? await (await import('./docker-machine.js')).startDocker(options, nodeNames[0]!, parts, {
+      ? await (await import('./docker-machine.js')).startDocker(options, nodeNames[0]!, deps, {
           ...agents,
           unsafeSysctls: options.unsafeSysctls,
           seccompDefault: options.seccompDefault,
         })
-      : await startSimulated(options, nodeNames, parts, agents);
+      : await startSimulated(options, nodeNames, deps, agents);
   const error = await Promise.race([machine.registered, refusal.promise]);
-  if (error) progress.say(`Waiting: failed to register the node: ${whyNotRegistered(error)}`);
+  if (error) progress.say(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
   return machine;
 }
 
@@ -126,15 +126,19 @@ export async function startMachine(options: MachineOptions, parts: MachineParts)
 const CONTROL_PLANE_ROLE = 'node-role.kubernetes.io/control-plane';
 
 /** A single simulated node represents this machine and gets the role label. Several do not. */
-function labelsOf(options: MachineOptions, nodeNames: readonly string[], parts: MachineParts): Record<string, string> {
+function labelsOf(
+  options: MachineOptions,
+  nodeNames: readonly string[],
+  deps: MachineDependencies,
+): Record<string, string> {
   const isStandIn = options.runtime === 'simulated' && options.isStandIn;
   return {
-    ...(parts.isControlPlane && nodeNames.length === 1 ? { [CONTROL_PLANE_ROLE]: '' } : {}),
-    ...(isStandIn ? { [STANDS_IN_FOR]: parts.name ?? machineName() } : {}),
+    ...(deps.isControlPlane && nodeNames.length === 1 ? { [CONTROL_PLANE_ROLE]: '' } : {}),
+    ...(isStandIn ? { [STANDS_IN_FOR]: deps.name ?? machineName() } : {}),
   };
 }
 
-export const whyNotRegistered = (error: Error): string =>
+export const describeRegistrationError = (error: Error): string =>
   error instanceof NoResponderError ? 'no host is responding' : error.message;
 
 /** Returns one name, or one per simulated node. Throws if a name is invalid. */
@@ -169,7 +173,7 @@ export async function loadMachine({ runtime }: MachineOptions): Promise<unknown>
 async function startSimulated(
   { shapes }: Extract<MachineOptions, { runtime: 'simulated' }>,
   nodeNames: readonly string[],
-  { bus, clock, random, turn, logger }: MachineParts,
+  { bus, clock, random, turn, logger }: MachineDependencies,
   options: NodeAgentOptions,
 ): Promise<Machine> {
   const { SimulatedFleet } = await import('../../node-agent/node/simulated-fleet.js');

@@ -4,7 +4,7 @@ import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { dnsAddress } from '../../schemas/kinds/core/dns-service-objects.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
-import type { MachineParts } from './machine.js';
+import type { MachineDependencies } from './machine.js';
 
 export const CLUSTER_DOMAIN = 'cluster.local';
 
@@ -12,13 +12,13 @@ export const CLUSTER_DOMAIN = 'cluster.local';
 export type DnsChoice = 'node' | 'external';
 
 /** Returns the kube-dns Service's address. If Services are not routed, prints a warning and returns undefined. */
-export async function externalDnsAddress(parts: MachineParts, hasNetwork: boolean): Promise<string | undefined> {
+export async function externalDnsAddress(deps: MachineDependencies, hasNetwork: boolean): Promise<string | undefined> {
   if (!hasNetwork) {
-    parts.progress.say('Cluster DNS is disabled: --dns external requires Service routing (--network on, as root).');
+    deps.progress.say('Cluster DNS is disabled: --dns external requires Service routing (--network on, as root).');
     return undefined;
   }
-  await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(parts.dataFolder);
-  return dnsAddress(apiServiceOf(parts.serviceRange).host);
+  await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(deps.dataFolder);
+  return dnsAddress(apiServiceOf(deps.serviceRange).host);
 }
 
 /**
@@ -27,20 +27,20 @@ export async function externalDnsAddress(parts: MachineParts, hasNetwork: boolea
  */
 export async function openNodeDns(
   docker: DockerAddress,
-  parts: MachineParts,
+  deps: MachineDependencies,
   upstream: UpstreamChoice | undefined,
 ): Promise<NodeDns | undefined> {
   if (!('socketPath' in docker) || process.geteuid?.() !== 0) return undefined;
   const { NodeDns } = await import('../../node-agent/dns/node-dns.js');
   try {
     return await NodeDns.open({
-      ...parts,
+      ...deps,
       domain: CLUSTER_DOMAIN,
-      address: dnsAddress(apiServiceOf(parts.serviceRange).host),
+      address: dnsAddress(apiServiceOf(deps.serviceRange).host),
       upstream,
     });
   } catch (error) {
-    parts.progress.say(`Cluster DNS is disabled: ${(error as Error).message}.`);
+    deps.progress.say(`Cluster DNS is disabled: ${(error as Error).message}.`);
     return undefined;
   }
 }

@@ -4,15 +4,15 @@ import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 
 type Quantities = Readonly<Record<string, string>>;
 
-const KEPT: readonly string[] = ['cpu', 'memory', 'ephemeral-storage'];
+const RESERVABLE: readonly string[] = ['cpu', 'memory', 'ephemeral-storage'];
 
 /** Parses `cpu=500m,memory=1Gi` into quantities by resource name. Throws on invalid input. */
-export function reservedIn(text: string): Quantities {
+export function parseSystemReserved(text: string): Quantities {
   const entries = text.split(',').map((pair): [string, string] => {
     const [name = '', quantity = ''] = pair.split('=').map((part) => part.trim());
-    if (KEPT.includes(name) && isAmount(name, quantity)) return [name, quantity];
+    if (RESERVABLE.includes(name) && isAmount(name, quantity)) return [name, quantity];
     throw new Error(
-      `--system-reserved: invalid value ${JSON.stringify(pair)}; use NAME=QUANTITY, such as memory=1Gi, with one of ${KEPT.join(', ')}`,
+      `--system-reserved: invalid value ${JSON.stringify(pair)}; use NAME=QUANTITY, such as memory=1Gi, with one of ${RESERVABLE.join(', ')}`,
     );
   });
   return Object.fromEntries(entries);
@@ -33,14 +33,14 @@ function isAmount(name: string, quantity: string): boolean {
 export function reservedOf(
   whole: { readonly memoryBytes: number; readonly diskBytes: number },
   thresholds: readonly Threshold[],
-  asked: Quantities = {},
+  requested: Quantities = {},
 ): Quantities {
-  const { memory = 0, 'ephemeral-storage': disk = 0, ...others } = amountsOf(asked);
-  const kept = (wanted: Threshold['signal'], capacity: number) =>
+  const { memory = 0, 'ephemeral-storage': disk = 0, ...others } = amountsOf(requested);
+  const thresholdBytes = (wanted: Threshold['signal'], capacity: number) =>
     thresholds.filter(({ signal }) => signal === wanted).reduce((sum, one) => sum + leastOf(one, capacity), 0);
   return {
     ...(others['cpu'] ? { cpu: `${others['cpu']}m` } : {}),
-    memory: String(memory + kept('memory.available', whole.memoryBytes)),
-    'ephemeral-storage': String(disk + kept('nodefs.available', whole.diskBytes)),
+    memory: String(memory + thresholdBytes('memory.available', whole.memoryBytes)),
+    'ephemeral-storage': String(disk + thresholdBytes('nodefs.available', whole.diskBytes)),
   };
 }

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { isCheckout } from './installation.js';
 
 /** The default of `--data`. */
-const defaultDataFolder = './.troupe';
+const defaultDataDirectory = './.troupe';
 
 /** Commands that have their own npm script in a checkout. */
 const scripts: Readonly<Record<string, string>> = { up: 'npm start', down: 'npm run down', k: 'npm run k' };
@@ -40,15 +40,15 @@ export function commandStart(command: string, inCheckout = isCheckout): string {
 }
 
 /** Returns `--data DIR`, or nothing for the default directory. */
-export function dataFlag(dataFolder: string): string[] {
-  return dataFolder === path.resolve(defaultDataFolder) ? [] : ['--data', shownPath(dataFolder)];
+export function dataFlag(dataDirectory: string): string[] {
+  return dataDirectory === path.resolve(defaultDataDirectory) ? [] : ['--data', displayPath(dataDirectory)];
 }
 
 /**
  * Formats a path for the user's shell: relative if it is below the shell's working directory, otherwise absolute. npm
  * may have started this process in a different directory.
  */
-export function shownPath(file: string): string {
+export function displayPath(file: string): string {
   const folder = process.cwd();
   const relative = path.relative(folder, file);
   const isBelow = relative !== '' && !relative.startsWith('..') && !path.isAbsolute(relative);

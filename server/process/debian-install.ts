@@ -5,7 +5,7 @@ import type { Progress } from './progress.js';
 
 /** Debian packages consult this script before starting a service. Exit code 101 forbids the start. */
 const policyFile = '/usr/sbin/policy-rc.d';
-const endingSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
+const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
 /** Rejects if apt-get fails, whose output goes to stderr. Idempotent. */
 export async function installDebianPackages(names: readonly string[], progress: Progress): Promise<void> {
@@ -27,7 +27,7 @@ export async function installDebianPackages(names: readonly string[], progress: 
 export async function withoutServices(work: () => Promise<void>, file = policyFile): Promise<void> {
   if (existsSync(file)) return work();
   const end = () => {
-    for (const signal of endingSignals) process.off(signal, interrupted);
+    for (const signal of exitSignals) process.off(signal, interrupted);
     rmSync(file, { force: true });
   };
   const interrupted = (signal: NodeJS.Signals) => {
@@ -35,7 +35,7 @@ export async function withoutServices(work: () => Promise<void>, file = policyFi
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
   };
   // Run before other listeners, which may exit the process or listen only once.
-  for (const signal of endingSignals) process.prependListener(signal, interrupted);
+  for (const signal of exitSignals) process.prependListener(signal, interrupted);
   try {
     writeFileSync(file, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
     await work();

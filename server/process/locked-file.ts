@@ -12,9 +12,9 @@ const ownerOnly = 0o600;
  * `change` receives the file's text, or an empty string if it does not exist. Symlinks, owner and mode are preserved.
  * Throws what `change` throws, or a one-line Error if the lock is not released.
  */
-export async function changeFile(file: string, change: (text: string) => string): Promise<void> {
+export async function editLockedFile(file: string, change: (text: string) => string): Promise<void> {
   const lock = `${file}.lock`;
-  await take(lock);
+  await acquireLock(lock);
   try {
     const target = realPath(file);
     const before = statSync(target, { throwIfNoEntry: false });
@@ -36,7 +36,7 @@ export function readText(file: string): string {
   }
 }
 
-async function take(lock: string): Promise<void> {
+async function acquireLock(lock: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
       return closeSync(openSync(lock, 'wx', ownerOnly));

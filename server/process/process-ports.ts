@@ -18,14 +18,14 @@ export function processPorts(logger: Logger, progress: Progress): ProcessPorts {
 }
 
 /** The context of a running process. Each component that starts adds its cleanup function to it. */
-export interface Life extends ProcessPorts {
+export interface ProcessContext extends ProcessPorts {
   readonly dataFolder: string;
-  readonly ends: Ends;
+  readonly cleanups: Cleanups;
 }
 
-export type Ends = (() => Promise<void> | void)[];
+export type Cleanups = (() => Promise<void> | void)[];
 
 /** Runs the cleanups in reverse order. Idempotent. */
-export async function endAll(ends: Ends): Promise<void> {
-  for (const end of ends.splice(0).reverse()) await end();
+export async function runCleanups(cleanups: Cleanups): Promise<void> {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 }

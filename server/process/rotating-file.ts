@@ -5,7 +5,7 @@
 import { chmod, mkdir, open, readdir, rename, rm, stat, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
-import { oldFiles, oldName } from './old-files.js';
+import { expiredFiles, rotatedFileName } from './rotated-files.js';
 
 export interface FileLimits {
   /** 0 disables rotation. */
@@ -16,7 +16,7 @@ export interface FileLimits {
   readonly daysMax: number;
 }
 
-export interface FileParts {
+export interface RotatingFileDependencies {
   readonly clock: Clock;
   /** Called for lines that could not be written. */
   lost(lines: number, why: Error): void;
@@ -40,7 +40,7 @@ export class RotatingFile {
   constructor(
     private readonly file: string,
     private readonly limits: FileLimits,
-    private readonly parts: FileParts,
+    private readonly deps: RotatingFileDependencies,
   ) {}
 
   /** Throws if the file is not writable. */
@@ -94,8 +94,8 @@ export class RotatingFile {
   }
 
   async #append(lines: readonly string[]): Promise<void> {
-    const said = this.#lostLines;
-    const text = said > 0 ? [this.parts.lossLine(said), ...lines] : lines;
+    const unreportedLosses = this.#lostLines;
+    const text = unreportedLosses > 0 ? [this.deps.lossLine(unreportedLosses), ...lines] : lines;
     const bytes = Buffer.from(text.join(''));
     try {
       const { bytesMax } = this.limits;
@@ -103,7 +103,7 @@ export class RotatingFile {
       this.#handle ??= await open(this.file, 'a', 0o600);
       await this.#handle.appendFile(bytes);
       this.#bytes += bytes.length;
-      this.#lostLines -= said;
+      this.#lostLines -= unreportedLosses;
     } catch (error) {
       await this.#handle?.truncate(this.#bytes).catch(() => {}); // A partial line would corrupt the next.
       this.#lose(lines.length, error as Error);
@@ -112,12 +112,12 @@ export class RotatingFile {
 
   #lose(lines: number, why: Error): void {
     this.#lostLines += lines;
-    this.parts.lost(lines, why);
+    this.deps.lost(lines, why);
   }
 
   async #rotate(): Promise<void> {
     const { mode } = await stat(this.file);
-    await rename(this.file, oldName(this.file, this.parts.clock.now()));
+    await rename(this.file, rotatedFileName(this.file, this.deps.clock.now()));
     await this.#handle?.close();
     this.#handle = undefined;
     this.#bytes = 0;
@@ -130,7 +130,7 @@ export class RotatingFile {
   async #removeOld(): Promise<void> {
     const folder = path.dirname(this.file);
     const names = await readdir(folder).catch(() => []);
-    for (const name of oldFiles(names, this.file, this.limits, this.parts.clock.now()))
+    for (const name of expiredFiles(names, this.file, this.limits, this.deps.clock.now()))
       await rm(path.join(folder, name), { force: true }).catch(() => {});
   }
 }

@@ -21,13 +21,13 @@ function entryOf(config: JsonObject, list: string, part: string, name: unknown):
 }
 
 /** Throws an Error that says what the kubeconfig lacks. */
-export function webhookConnection(file: string, schemes: readonly string[] = ['https:']): WebhookConnection {
+export function readWebhookConnection(file: string, schemes: readonly string[] = ['https:']): WebhookConnection {
   const config = readSettings(readFileSync(file));
   if (!isJsonObject(config)) throw new Error(`${file} is not a valid kubeconfig`);
   const context = entryOf(config, 'contexts', 'context', config['current-context']);
   const cluster = entryOf(config, 'clusters', 'cluster', context['cluster']);
   const user = entryOf(config, 'users', 'user', context['user']);
-  const { server, 'insecure-skip-tls-verify': isBlind } = cluster;
+  const { server, 'insecure-skip-tls-verify': skipsVerification } = cluster;
   const url = typeof server === 'string' ? parseUrl(server) : '';
   if (typeof server !== 'string' || typeof url === 'string' || !url.host || !schemes.includes(`${url.scheme}:`))
     throw new Error(`${file}: the cluster's server must be an https URL`);
@@ -43,7 +43,7 @@ export function webhookConnection(file: string, schemes: readonly string[] = ['h
       ca: text(cluster, 'certificate-authority'),
       cert: text(user, 'client-certificate'),
       key: text(user, 'client-key'),
-      rejectUnauthorized: isBlind !== true,
+      rejectUnauthorized: skipsVerification !== true,
     },
     token:
       typeof token === 'string'

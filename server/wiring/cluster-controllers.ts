@@ -9,11 +9,11 @@ import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeFolders } from '../../runtime/reconcile/node-folders.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
-import type { ClusterFacts } from './cluster-parts.js';
+import type { ClusterFacts } from './cluster-actors.js';
 import type { Wiring } from './wiring.js';
 
 export function clusterControllers(wiring: Wiring, facts: ClusterFacts): readonly ControllerShard[] {
-  const { rangesSeed, tokens, authority, frontProxy, podRanges, balancerPool, nodeGraceMs } = facts;
+  const { rangesSeed, tokens, csrSigner, frontProxy, podRanges, balancerPool, nodeGraceMs } = facts;
   return controllerShards({
     kinds: wiring.get(KindCatalog),
     heartbeats: wiring.get(Heartbeats),
@@ -21,7 +21,7 @@ export function clusterControllers(wiring: Wiring, facts: ClusterFacts): readonl
     usage: wiring.get(UsageReader),
     records: wiring.ports.store,
     tokens,
-    authority,
+    authority: csrSigner,
     apis: wiring.get(RemoteApis),
     servers: wiring.get(RemoteServers),
     frontProxy,

@@ -41,7 +41,7 @@ import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { Views } from '../../runtime/views/view.js';
 import { postJsonOver } from '../../runtime/webhooks/post-json.js';
 import { hiddenKinds, kinds } from '../../schemas/kind-registry.js';
-import { rightsByRoles } from './rights-by-roles.js';
+import { createRbacAuthorizer } from './rbac-authorizer-loader.js';
 import type { Sharing, WiringPorts } from './wiring-ports.js';
 import { actorOriginator, systemOriginator } from './system-originator.js';
 
@@ -141,7 +141,7 @@ export class Wiring {
         ...plugIns,
       ]);
     });
-    this.#provide(ProcessRights, () => new ProcessRights(() => rightsByRoles(this.get(LiveViews))));
+    this.#provide(ProcessRights, () => new ProcessRights(() => createRbacAuthorizer(this.get(LiveViews))));
     this.#provide(RefusalBook, () => {
       const process = this.sharing ? this.ports.incarnation.replace(/~.*/, '-host') : '';
       return new RefusalBook(

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { chmodSync, chownSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { chosenDocker } from '../../server/node/chosen-docker.js';
+import { resolveDockerAddress } from '../../server/node/docker-address.js';
 
 interface Test {
   teardown(end: () => void): void;
@@ -26,7 +26,7 @@ export async function engineForGroup(t: Test, file: string, gid: number): Promis
 }
 
 function lead(t: Test): Server {
-  const engine = chosenDocker();
+  const engine = resolveDockerAddress();
   if (!('socketPath' in engine)) throw new Error('the tests need an engine with a socket');
   const open = new Set<Socket>();
   // Half-closes are forwarded, because they signal the end of a container's input.

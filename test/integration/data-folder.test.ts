@@ -4,7 +4,7 @@ import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rm
 import { createServer } from 'node:net';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { deletionOrder } from '../../server/node/data-folder.js';
+import { deletionOrder } from '../../server/node/data-directory.js';
 import { aConfigMap, aDeployment } from '../harness/a-workload.js';
 import { RoleProcess } from '../harness/cluster-processes.js';
 import { until } from '../harness/kubectl-session.js';

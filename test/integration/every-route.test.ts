@@ -7,7 +7,7 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import type { ExecutionContext } from 'ava';
 import { parse } from 'yaml';
 import { ClusterClient } from '../../client/cluster-client.js';
-import { issueCertificate } from '../../cli/commands/users/issued-certificate.js';
+import { issueCertificate } from '../../cli/commands/users/issue-certificate.js';
 import { everyRoute, titleOf, type Try, wronglyAnswered } from '../harness/every-route.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster, type RunningTroupe } from '../harness/on-cluster.js';

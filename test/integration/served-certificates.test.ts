@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { connect } from 'node:tls';
 import test from 'ava';
-import { keepCertificates, tlsOf } from '../../server/auth/served-certificates.js';
+import { maintainCertificates, tlsOf } from '../../server/auth/served-certificates.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
 import type { ApiServer } from '../../gateway/core.js';
 import { HttpsServer } from '../../gateway/http/https-server.js';
@@ -40,7 +40,7 @@ test('eight months later a running API shows another certificate, and the kubeco
     url: `https://127.0.0.1:${port}`,
     certificates,
   };
-  const kubeconfig = keepCertificates(served, { clock, logger: silentLogger, dataFolder, ends: [] });
+  const kubeconfig = maintainCertificates(served, { clock, logger: silentLogger, dataFolder, cleanups: [] });
   const now = async () => [await shownBy(port), readFileSync(kubeconfig, 'utf8')];
   const first = await now();
   await clock.advance(244 * dayMs);

@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { startEmbeddedCluster } from '../../server/embedded/embedded-cluster.js';
 import { startGateway } from '../../server/cluster/gateway.js';
 import { startHostProcess } from '../../server/cluster/host.js';
-import { newLife } from '../../server/cluster/process-life.js';
+import { createProcessContext } from '../../server/cluster/process-lifecycle.js';
 import { startMachine } from '../../server/node/machine.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -55,7 +55,7 @@ async function cluster(t: ExecutionContext, plugIns: readonly AdmissionPlugIn[])
   });
   const options = { bus: nats.url, store: redis.url, cluster: 'troupe' };
   const begin = (role: string) => {
-    const { life, end } = newLife(role, path.join(folderOf(t), role));
+    const { life, end } = createProcessContext(role, path.join(folderOf(t), role));
     t.teardown(end);
     return { ...life, progress: quiet, plugIns };
   };

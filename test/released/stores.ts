@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { actorTypes } from '../../server/wiring/cluster-parts.js';
+import { actorTypes } from '../../server/wiring/cluster-actors.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';

@@ -1,7 +1,7 @@
 /** One life of the control plane's process: everything between the store and the gateway's core, as `npm start` puts it together, but for sockets and disks. */
 import { apiOptions } from '../../server/api/api-server.js';
 import { clusterControllers } from '../../server/wiring/cluster-controllers.js';
-import { actorTypes, clusterActors } from '../../server/wiring/cluster-parts.js';
+import { actorTypes, clusterActors } from '../../server/wiring/cluster-actors.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { GatewayCore } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -64,7 +64,7 @@ export class SimControlPlane {
       bootstrapObjects({ caCertificatePem: CA, apiHost: '127.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' }),
     );
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: clock.now() + 3_600_000 }) };
-    const facts = { caCertificatePem: CA, tokens, authority, frontProxy };
+    const facts = { caCertificatePem: CA, tokens, csrSigner: authority, frontProxy };
     const controllers = clusterControllers(wiring, facts)
       .flatMap(({ create }) => create())
       .map((controller) => judged(controller, controlPlane.caches, world));

@@ -4,7 +4,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { installDebianPackages } from '../../server/process/debian-install.js';
 import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
-import { onPath, whyNotInstalled } from '../../server/node/docker-engine.js';
+import { onPath, installEngine } from '../../server/node/docker-engine.js';
 import { Progress } from '../../server/process/progress.js';
 import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
 import { debianKernel, type Kernel } from './debian-kernel.js';
@@ -42,7 +42,7 @@ async function main([name = '', ...asked]: readonly string[]): Promise<number> {
   const kernel = await debianKernel(folder, path.join(sources, 'first-steps.sh'), progress);
   await fetchInside(purpose);
   // Inside there is no way to Debian's packages.
-  await whyNotInstalled({ assumeYes: true, progress });
+  await installEngine({ assumeYes: true, progress });
   await ensureKubectl(path.join(buildFolder, 'kubectl'), progress);
   writeFileSync(path.join(folder, 'command.sh'), commandFor(purpose, asked.length > 0 ? asked : purpose.tests));
   return run(kernel);

@@ -4,8 +4,8 @@
  */
 import path from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { chosenDocker } from '../../server/node/chosen-docker.js';
-import { onPath, whyNotInstalled } from '../../server/node/docker-engine.js';
+import { resolveDockerAddress } from '../../server/node/docker-address.js';
+import { onPath, installEngine } from '../../server/node/docker-engine.js';
 import { Progress } from '../../server/process/progress.js';
 import { onStopSignal } from '../../server/process/stop-signals.js';
 import { ensureServer } from '../test-runner/test-servers.js';
@@ -67,7 +67,7 @@ async function run(machines: number, { image, yes, serviceCidr }: Options): Prom
 function copyTo({ machines }: Lab, images: readonly string[]): Promise<void> {
   return copyImages(
     images,
-    chosenDocker(),
+    resolveDockerAddress(),
     machines.map(({ docker }) => docker),
   );
 }
@@ -79,7 +79,7 @@ function copyTo({ machines }: Lab, images: readonly string[]): Promise<void> {
 async function programsOf(assumeYes: boolean): Promise<{ nats: string; redis: string }> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     throw new Error('the lab creates network namespaces, which requires root on Linux: run `sudo npm run lab -- 2`');
-  const why = await whyNotInstalled({ assumeYes, progress });
+  const why = await installEngine({ assumeYes, progress });
   if (why !== undefined) throw new Error(`each machine of the lab starts a Docker Engine, but ${why}`);
   const missing = ['containerd', 'busybox', 'unshare', 'nsenter'].find((program) => !onPath(program));
   if (missing !== undefined)

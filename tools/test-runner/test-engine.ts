@@ -9,10 +9,10 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
-import { chosenDocker } from '../../server/node/chosen-docker.js';
-import { answers, type Engine, ensureEngine, whyNotInstalled } from '../../server/node/docker-engine.js';
+import { resolveDockerAddress } from '../../server/node/docker-address.js';
+import { isEngineReachable, type Engine, ensureEngine, installEngine } from '../../server/node/docker-engine.js';
 import type { Progress } from '../../server/process/progress.js';
-import { isAnybodyThere } from '../../server/process/question.js';
+import { isInteractive } from '../../server/process/prompt.js';
 
 /** Not in the build directory, because the path of a Unix socket is limited to 107 characters. */
 const parentFolder = '/var/tmp';
@@ -88,12 +88,12 @@ export interface OwnEngine extends TestEngine {
  */
 export async function testEngine(dataFolder: string, progress: Progress): Promise<TestEngine> {
   // Only an interactive user is asked before packages are installed.
-  const options = { assumeYes: Boolean(process.env['CI']) || !isAnybodyThere(), dataFolder, progress };
-  const docker = chosenDocker();
-  const isNamed = Boolean(process.env['DOCKER_HOST']) && (await answers(docker));
+  const options = { assumeYes: Boolean(process.env['CI']) || !isInteractive(), dataFolder, progress };
+  const docker = resolveDockerAddress();
+  const isNamed = Boolean(process.env['DOCKER_HOST']) && (await isEngineReachable(docker));
   if (isNamed || process.platform !== 'linux' || process.getuid?.() !== 0)
     return { engine: await ensureEngine(docker, options), entering: [], end: async () => {} };
-  const why = await whyNotInstalled(options);
+  const why = await installEngine(options);
   if (why !== undefined) return { engine: { kind: 'absent', why }, entering: [], end: async () => {} };
   return startTestEngine(parentFolder, { isolateMounts: true });
 }
@@ -131,7 +131,7 @@ export async function startTestEngine(
 
 async function comesUp(shell: ChildProcess, docker: DockerAddress): Promise<boolean> {
   for (let tries = 0; tries < startTriesMax && shell.exitCode === null; tries++) {
-    if (await answers(docker)) return true;
+    if (await isEngineReachable(docker)) return true;
     await pause(startPauseMs);
   }
   return false;

@@ -6,28 +6,28 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { reported } from './report.js';
+import { fetchAccessReport } from './report.js';
 
-const heardWithinMs = 5_000;
-const askedEachMs = 200;
+const propagationTimeoutMs = 5_000;
+const pollIntervalMs = 200;
 
 /** Idempotent. Throws a one-line Error. */
 export async function enforce(options: ConnectOptions): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    for (const line of await enforced(client)) process.stdout.write(`${line}\n`);
+    for (const line of await enableEnforcement(client)) process.stdout.write(`${line}\n`);
   } finally {
     client.close();
   }
 }
 
-async function enforced(client: ClusterClient): Promise<string[]> {
-  const place = `/api/v1/namespaces/${ENFORCED.namespace}`;
-  if (isEnforced(await client.get<KubeObject>(place)))
-    return ['Access rules are already enforced.', ...(await openDoors(client))];
-  const { refusals } = await reported(client);
+async function enableEnforcement(client: ClusterClient): Promise<string[]> {
+  const namespacePath = `/api/v1/namespaces/${ENFORCED.namespace}`;
+  if (isEnforced(await client.get<KubeObject>(namespacePath)))
+    return ['Access rules are already enforced.', ...(await warnIfStillOpen(client))];
+  const { refusals } = await fetchAccessReport(client);
   const body = { metadata: { annotations: { [ENFORCED.annotation]: 'true' } } };
-  await client.json('PATCH', place, { body, contentType: 'application/merge-patch+json' });
+  await client.json('PATCH', namespacePath, { body, contentType: 'application/merge-patch+json' });
   const users = new Set(refusals.map(({ who }) => who)).size;
   return [
     'Access rules are now enforced: RBAC, quotas, limit ranges, Pod Security, admission webhooks and policies.',
@@ -36,7 +36,7 @@ async function enforced(client: ClusterClient): Promise<string[]> {
           `${users} user${users === 1 ? '' : 's'} or service account${users === 1 ? '' : 's'} made requests that will now be denied.`,
         ]
       : []),
-    ...(await openDoors(client)),
+    ...(await warnIfStillOpen(client)),
   ];
 }
 
@@ -44,18 +44,18 @@ async function enforced(client: ClusterClient): Promise<string[]> {
  * Returns a warning if the gateway still allows an unprivileged user to read Secrets, which means that a flag overrides
  * enforcement.
  */
-async function openDoors(client: ClusterClient): Promise<string[]> {
+async function warnIfStillOpen(client: ClusterClient): Promise<string[]> {
   const resourceAttributes = { verb: 'get', resource: 'secrets', namespace: ENFORCED.namespace };
   const review = {
     apiVersion: 'authorization.k8s.io/v1',
     kind: 'SubjectAccessReview',
     spec: { user: 'somebody without roles', resourceAttributes },
   };
-  for (let waitedMs = 0; waitedMs < heardWithinMs; waitedMs += askedEachMs) {
+  for (let waitedMs = 0; waitedMs < propagationTimeoutMs; waitedMs += pollIntervalMs) {
     const path = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
     const { status } = await client.json<{ status: { allowed: boolean } }>('POST', path, { body: review });
     if (!status.allowed) return [];
-    await pause(askedEachMs);
+    await pause(pollIntervalMs);
   }
   return ['Warning: this gateway still allows all requests. Restart it without --authorization-mode=AlwaysAllow.'];
 }

@@ -21,9 +21,11 @@ export async function report(options: ReportOptions): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
     const enforces = isEnforced(await client.get<KubeObject>(`/api/v1/namespaces/${namespace}`));
-    const found = await reported(client);
+    const found = await fetchAccessReport(client);
     const lines =
-      options.output === 'json' ? [JSON.stringify({ enforces, ...found }, null, 2)] : shown(enforces, found, options);
+      options.output === 'json'
+        ? [JSON.stringify({ enforces, ...found }, null, 2)]
+        : formatReport(enforces, found, options);
     process.stdout.write(`${lines.join('\n')}\n`);
   } finally {
     client.close();
@@ -31,15 +33,15 @@ export async function report(options: ReportOptions): Promise<void> {
 }
 
 /** Returns the would-be denials of all processes, most frequent first. */
-export async function reported(client: ClusterClient): Promise<AccessReport> {
+export async function fetchAccessReport(client: ClusterClient): Promise<AccessReport> {
   const { items } = await client.get<{ readonly items: readonly KubeObject[] }>(
     `/api/v1/namespaces/${namespace}/configmaps`,
     { labelSelector },
   );
-  return merged(items.map((map) => JSON.parse(map['data'][field]) as AccessReport));
+  return mergeReports(items.map((map) => JSON.parse(map['data'][field]) as AccessReport));
 }
 
-export function merged(reports: readonly AccessReport[]): AccessReport {
+export function mergeReports(reports: readonly AccessReport[]): AccessReport {
   const rows = new Map<string, ReportedDenial>();
   for (const refusal of reports.flatMap(({ refusals }) => refusals)) {
     const key = JSON.stringify([refusal.who, refusal.what, refusal.why]);
@@ -53,7 +55,7 @@ export function merged(reports: readonly AccessReport[]): AccessReport {
   };
 }
 
-export function shown(
+export function formatReport(
   enforces: boolean,
   { since, dropped, refusals }: AccessReport,
   options: ConnectOptions,

@@ -1,8 +1,8 @@
 /** Defines `troupe chaos`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { shownExample } from '../../../server/process/installation.js';
-import { asOperator, jsonOnly } from '../../flags/shared-flags.js';
+import { exampleDisplayPath } from '../../../server/process/installation.js';
+import { withOperatorFlags, parseJsonFormat } from '../../flags/shared-flags.js';
 
 export function addChaos(program: Command): void {
   const chaos = program
@@ -14,10 +14,10 @@ export function addChaos(program: Command): void {
         'kill host host-2 --bus nats://127.0.0.1:4222',
         "kill shard 'pods#*' --bus nats://127.0.0.1:4222",
         'drop changes.pods --rate 0.2 --for 30s --bus nats://127.0.0.1:4222',
-        `run --plan ${shownExample('chaos.yaml')} --bus nats://127.0.0.1:4222`,
+        `run --plan ${exampleDisplayPath('chaos.yaml')} --bus nats://127.0.0.1:4222`,
       ]),
     );
-  asOperator(chaos.command('kill'))
+  withOperatorFlags(chaos.command('kill'))
     .description("Kill an actor, revoke a shard's ownership, or kill a process with SIGKILL")
     .argument('<what>', 'One of actor, shard, host, gateway or agent')
     .argument('<selector>', 'Name or address; with a * wildcard, one match is picked at random')
@@ -25,7 +25,7 @@ export function addChaos(program: Command): void {
       const [{ killOf }, { act }] = [await import('./actions.js'), await import('./main.js')];
       await act(killOf(what, selector), options);
     });
-  asOperator(chaos.command('pause'))
+  withOperatorFlags(chaos.command('pause'))
     .description('Pause a process with SIGSTOP for a given time')
     .argument('<what>', 'One of host, gateway or agent')
     .argument('<selector>', 'Process name; with a * wildcard, one match is picked at random')
@@ -35,24 +35,24 @@ export function addChaos(program: Command): void {
       await act(pauseOf(what, selector, options.for), options);
     });
   for (const effect of ['drop', 'delay', 'duplicate'] as const) addBusFault(chaos, effect);
-  asOperator(chaos.command('run'))
+  withOperatorFlags(chaos.command('run'))
     .description('Run a fault plan under generated load, check invariants and print a report')
     .requiredOption('--plan <file>', 'YAML plan with steps, rates or both (see docs/operations/chaos-testing.md)')
-    .option('--seed <number>', "Random seed, to repeat a run (default: the plan's seed, or a random one)", seedNumber)
+    .option('--seed <number>', "Random seed, to repeat a run (default: the plan's seed, or a random one)", parseSeed)
     .option('--kubeconfig <file>', 'Kubeconfig for the generated load (default: $KUBECONFIG)')
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./run.js')).run(options));
-  asOperator(chaos.command('calm'))
+  withOperatorFlags(chaos.command('calm'))
     .description('Stop all active bus faults')
     .action(async (options) => (await import('./main.js')).calm(options));
-  asOperator(chaos.command('status'))
+  withOperatorFlags(chaos.command('status'))
     .description('List the processes that accept faults, and the active faults')
     .action(async (options) => (await import('./main.js')).status(options));
 }
 
 function addBusFault(chaos: Command, effect: 'drop' | 'delay' | 'duplicate'): void {
   const verbs = { drop: 'Drop', delay: 'Delay', duplicate: 'Duplicate' };
-  const command = asOperator(chaos.command(effect))
+  const command = withOperatorFlags(chaos.command(effect))
     .description(`${verbs[effect]} messages on a bus subject, in every process`)
     .argument('<subject>', 'NATS subject, e.g. ask.pods.3, ask.>, changes.pods, heads, hosts, up.*.ask or >')
     .option('--rate <rate>', 'Fraction of messages affected, from 0 to 1', '1')
@@ -65,7 +65,7 @@ function addBusFault(chaos: Command, effect: 'drop' | 'delay' | 'duplicate'): vo
   });
 }
 
-function seedNumber(text: string): number {
+function parseSeed(text: string): number {
   const seed = Number(text);
   if (!Number.isSafeInteger(seed) || seed < 0) throw new InvalidArgumentError('Must be a non-negative integer.');
   return seed;

@@ -3,49 +3,53 @@
  */
 import type { Command } from 'commander';
 
-export interface Word {
+export interface Completion {
   readonly word: string;
   /** The first clause of its help text. */
-  readonly means: string;
+  readonly description: string;
   /** Whether a value follows, as in `--data DIR`. */
   readonly takesValue: boolean;
 }
 
-export interface Place {
+export interface CompletionContext {
   /** The preceding commands, such as `chaos kill`. Empty at the first word. */
   readonly commands: string;
-  readonly words: readonly Word[];
+  readonly words: readonly Completion[];
 }
 
 /** Returns the completion context of a command and of each of its subcommands, outermost first. */
-export function placesOf(command: Command, commands = ''): Place[] {
+export function completionContextsOf(command: Command, commands = ''): CompletionContext[] {
   const here = { commands, words: [...subcommandsOf(command), ...choicesOf(command), ...flagsOf(command)] };
   const below = command.commands.flatMap((each) =>
-    [each.name(), ...each.aliases()].flatMap((name) => placesOf(each, `${commands} ${name}`.trim())),
+    [each.name(), ...each.aliases()].flatMap((name) => completionContextsOf(each, `${commands} ${name}`.trim())),
   );
   return [here, ...below];
 }
 
 /** Returns the flags that take a value, across all commands. */
-export function flagsWithValue(places: readonly Place[]): string[] {
-  const flags = places.flatMap(({ words }) => words.filter(({ takesValue }) => takesValue));
+export function flagsWithValue(contexts: readonly CompletionContext[]): string[] {
+  const flags = contexts.flatMap(({ words }) => words.filter(({ takesValue }) => takesValue));
   return [...new Set(flags.map(({ word }) => word))];
 }
 
-function subcommandsOf({ commands }: Command): Word[] {
+function subcommandsOf({ commands }: Command): Completion[] {
   return commands.flatMap((each) =>
-    [each.name(), ...each.aliases()].map((word) => ({ word, means: brief(each.description()), takesValue: false })),
+    [each.name(), ...each.aliases()].map((word) => ({
+      word,
+      description: brief(each.description()),
+      takesValue: false,
+    })),
   );
 }
 
-function choicesOf({ registeredArguments }: Command): Word[] {
+function choicesOf({ registeredArguments }: Command): Completion[] {
   const choices = registeredArguments[0]?.argChoices ?? [];
-  return choices.map((word) => ({ word, means: '', takesValue: false }));
+  return choices.map((word) => ({ word, description: '', takesValue: false }));
 }
 
-function flagsOf(command: Command): Word[] {
+function flagsOf(command: Command): Completion[] {
   return command.options.flatMap(({ long, description, required, optional }) =>
-    long ? [{ word: long, means: brief(description), takesValue: required || optional }] : [],
+    long ? [{ word: long, description: brief(description), takesValue: required || optional }] : [],
   );
 }
 

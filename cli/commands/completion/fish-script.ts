@@ -1,9 +1,9 @@
 /** Generates the fish completion script. */
-import type { Place, Word } from './command-words.js';
+import type { CompletionContext, Completion } from './command-words.js';
 
-export function fishScript(places: readonly Place[]): string {
-  const known = places.flatMap(({ commands }) => (commands ? [quoted(commands)] : []));
-  const lines = places.flatMap((place) => place.words.map((word) => lineOf(place, word)));
+export function fishScript(contexts: readonly CompletionContext[]): string {
+  const known = contexts.flatMap(({ commands }) => (commands ? [quoted(commands)] : []));
+  const lines = contexts.flatMap((context) => context.words.map((word) => lineOf(context, word)));
   return `# Completion of troupe for fish: troupe completion fish | source
 function __troupe_place
   set -l place
@@ -17,9 +17,9 @@ ${lines.join('\n')}
 `;
 }
 
-function lineOf({ commands }: Place, { word, means, takesValue }: Word): string {
+function lineOf({ commands }: CompletionContext, { word, description, takesValue }: Completion): string {
   const what = word.startsWith('--') ? `-l ${word.slice(2)}${takesValue ? ' -r' : ''}` : `-f -a ${quoted(word)}`;
-  return `complete -c troupe -n ${quoted(`__troupe_place ${quoted(commands)}`)} ${what}${means ? ` -d ${quoted(means)}` : ''}`;
+  return `complete -c troupe -n ${quoted(`__troupe_place ${quoted(commands)}`)} ${what}${description ? ` -d ${quoted(description)}` : ''}`;
 }
 
 const quoted = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", String.raw`\'`)}'`;

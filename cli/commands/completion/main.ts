@@ -2,30 +2,30 @@
 import type { Command } from 'commander';
 import { programOf } from '../k/main.js';
 import { bashScript } from './bash-script.js';
-import { type Place, placesOf } from './command-words.js';
+import { type CompletionContext, completionContextsOf } from './command-words.js';
 import { fishScript } from './fish-script.js';
 import { zshScript } from './zsh-script.js';
 
-const scripts: Readonly<Record<string, (places: readonly Place[]) => string>> = {
+const scripts: Readonly<Record<string, (places: readonly CompletionContext[]) => string>> = {
   bash: bashScript,
   zsh: zshScript,
   fish: fishScript,
 };
 
-export function completion(shell: string, program: Command): void {
-  process.stdout.write(scripts[shell]!(allPlaces(program)));
+export function printCompletion(shell: string, program: Command): void {
+  process.stdout.write(scripts[shell]!(allCompletionContexts(program)));
 }
 
 /**
  * `troupe k` parses its own command line, so its subcommands are missing from the main definition and are added here.
  */
-export function allPlaces(program: Command): Place[] {
-  const ofClient = ['k', 'kubectl'].flatMap((name) =>
-    placesOf(
+export function allCompletionContexts(program: Command): CompletionContext[] {
+  const clientContexts = ['k', 'kubectl'].flatMap((name) =>
+    completionContextsOf(
       programOf(() => {}),
       name,
     ),
   );
-  const others = placesOf(program).filter(({ commands }) => commands !== 'k' && commands !== 'kubectl');
-  return [...others, ...ofClient];
+  const others = completionContextsOf(program).filter(({ commands }) => commands !== 'k' && commands !== 'kubectl');
+  return [...others, ...clientContexts];
 }

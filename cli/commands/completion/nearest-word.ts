@@ -2,13 +2,13 @@
 
 /** Returns the word with the smallest edit distance, or undefined if more than a third of the letters would change. */
 export function nearestWord(given: string, words: readonly string[]): string | undefined {
-  const ranked = words.map((word) => ({ word, changes: changesBetween(given, word) }));
+  const ranked = words.map((word) => ({ word, changes: editDistance(given, word) }));
   const [best] = ranked.toSorted((a, b) => a.changes - b.changes);
   return best && best.changes <= Math.max(1, Math.floor(given.length / 3)) ? best.word : undefined;
 }
 
 /** The number of insertions, deletions, substitutions and adjacent swaps that turn `from` into `to`. */
-export function changesBetween(from: string, to: string): number {
+export function editDistance(from: string, to: string): number {
   let [before, last] = [[] as number[], Array.from({ length: to.length + 1 }, (_, i) => i)];
   for (let i = 1; i <= from.length; i++) {
     const row = [i];

@@ -3,7 +3,7 @@ import { commandText } from '../../../server/process/command-line.js';
 import { nearestWord } from './nearest-word.js';
 
 /** These need the sources, a compiler and test tools, which the package omits. */
-const ofDevelopment = [
+const developmentCommands = [
   'build',
   'test',
   'simulate',
@@ -16,10 +16,10 @@ const ofDevelopment = [
 ];
 
 /** Commands of the built-in client, which kubectl users may type without the `k`. */
-const ofClient = ['get', 'describe', 'apply', 'delete', 'logs', 'exec', 'scale', 'rollout', 'wait'];
+const clientCommands = ['get', 'describe', 'apply', 'delete', 'logs', 'exec', 'scale', 'rollout', 'wait'];
 
 /** Commands that only kubectl has. */
-const ofKubectl = [
+const kubectlCommands = [
   'port-forward',
   'top',
   'config',
@@ -34,7 +34,7 @@ const ofKubectl = [
 ];
 
 /** Command names of kind, k3s, minikube and Docker, mapped to Troupe's. */
-const elsewhere: Readonly<Record<string, string>> = {
+const otherToolsCommands: Readonly<Record<string, string>> = {
   start: 'up',
   restart: 'up',
   create: 'up',
@@ -50,7 +50,7 @@ const elsewhere: Readonly<Record<string, string>> = {
 };
 
 /** Advice for commands of those tools that have no direct counterpart here. */
-function answerOf(word: string, next: string): string | undefined {
+function adviceFor(word: string, next: string): string | undefined {
   if (['load', 'image', 'images', 'ctr'].includes(word))
     return "images do not need to be loaded: pods use the local Docker Engine's images directly";
   if (word === 'delete' && next === 'cluster') return `to delete a cluster, run ${commandText('down', '--purge')}`;
@@ -60,14 +60,16 @@ function answerOf(word: string, next: string): string | undefined {
 }
 
 /** Returns a one-line message. `next` is the argument after `word`. */
-export function whyUnknown(word: string, commands: readonly string[], next = ''): string {
-  const answer = answerOf(word, next);
+export function describeUnknownCommand(word: string, commands: readonly string[], next = ''): string {
+  const answer = adviceFor(word, next);
   if (answer) return answer;
-  if (ofDevelopment.includes(word)) return `${word} is a development command and requires a source checkout`;
-  if (ofClient.includes(word)) return `${word} is a command of the built-in client: ${commandText('k', `${word} …`)}`;
-  if (ofKubectl.includes(word))
+  if (developmentCommands.includes(word)) return `${word} is a development command and requires a source checkout`;
+  if (clientCommands.includes(word))
+    return `${word} is a command of the built-in client: ${commandText('k', `${word} …`)}`;
+  if (kubectlCommands.includes(word))
     return `${word} is a kubectl command; to install kubectl, see https://kubernetes.io/docs/tasks/tools/`;
-  const near = (Object.hasOwn(elsewhere, word) && elsewhere[word]) || nearestWord(word.slice(0, 50), commands);
+  const near =
+    (Object.hasOwn(otherToolsCommands, word) && otherToolsCommands[word]) || nearestWord(word.slice(0, 50), commands);
   const hint = near ? `did you mean ${commandText(near)}?` : `${commandText('', '--help')} lists all commands`;
   return `unknown command ${JSON.stringify(word)}; ${hint}`;
 }

@@ -1,16 +1,18 @@
 /** Generates the zsh completion script, which works both sourced and as `_troupe` on the fpath. */
-import { flagsWithValue, type Place, type Word } from './command-words.js';
+import { flagsWithValue, type CompletionContext, type Completion } from './command-words.js';
 
-export function zshScript(places: readonly Place[]): string {
-  const known = places.flatMap(({ commands }) => (commands ? [`'${commands}'`] : []));
-  const cases = places.map(({ commands, words }) => `    ('${commands}') found=(${words.map(described).join(' ')}) ;;`);
+export function zshScript(contexts: readonly CompletionContext[]): string {
+  const known = contexts.flatMap(({ commands }) => (commands ? [`'${commands}'`] : []));
+  const cases = contexts.map(
+    ({ commands, words }) => `    ('${commands}') found=(${words.map(formatCompletion).join(' ')}) ;;`,
+  );
   return `#compdef troupe
 # Completion of troupe for zsh: source <(troupe completion zsh)
 _troupe() {
   local place='' next word
   local -a found
   case "\${words[CURRENT-1]}" in
-    (${flagsWithValue(places).join('|')}) _files; return ;;
+    (${flagsWithValue(contexts).join('|')}) _files; return ;;
   esac
   for word in "\${(@)words[2,CURRENT-1]}"; do
     next="\${place:+$place }$word"
@@ -28,7 +30,7 @@ if [ "\${funcstack[1]}" = _troupe ]; then _troupe "$@"; else compdef _troupe tro
 }
 
 /** Formats `word:description`. Colons in the word are escaped. */
-function described({ word, means }: Word): string {
-  const text = means ? `${word.replaceAll(':', String.raw`\:`)}:${means}` : word;
+function formatCompletion({ word, description }: Completion): string {
+  const text = description ? `${word.replaceAll(':', String.raw`\:`)}:${description}` : word;
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,6 +1,6 @@
 /** Checks authentication, authorization and Pod Security through the API. */
 import type { ClusterClient } from '../../../client/cluster-client.js';
-import { bad, type Finding, ok, some } from './finding.js';
+import { bad, type Finding, ok, summarizeNames } from './finding.js';
 import {
   adminFindings,
   type Binding,
@@ -8,11 +8,11 @@ import {
   type Namespace,
   podSecurityFindings,
   type Role,
-} from './rights.js';
+} from './permissions.js';
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1';
 /** A user with no role bindings. */
-const stranger = { user: 'troupe-doctor:stranger', groups: ['system:authenticated'] };
+const unprivilegedUser = { user: 'troupe-doctor:stranger', groups: ['system:authenticated'] };
 
 /** `start` formats the command that restarts the cluster with the given flags. */
 export async function accessFindings(
@@ -29,7 +29,7 @@ export async function accessFindings(
   ]);
   return [
     anonymousFinding(anonymousStatus, [...clusterBindings, ...bindings]),
-    (await mayStranger(client))
+    (await canUnprivilegedUserReadSecrets(client))
       ? bad(
           'authorization',
           'every authenticated user and every pod has full access',
@@ -42,19 +42,19 @@ export async function accessFindings(
   ];
 }
 
-async function mayStranger(client: ClusterClient): Promise<boolean> {
+async function canUnprivilegedUserReadSecrets(client: ClusterClient): Promise<boolean> {
   const resourceAttributes = { verb: 'get', resource: 'secrets', namespace: 'kube-system' };
   const body = {
     apiVersion: 'authorization.k8s.io/v1',
     kind: 'SubjectAccessReview',
-    spec: { ...stranger, resourceAttributes },
+    spec: { ...unprivilegedUser, resourceAttributes },
   };
   const where = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
   const { status } = await client.json<{ status: { allowed: boolean } }>('POST', where, { body });
   return status.allowed;
 }
 
-const unknown = ['system:anonymous', 'system:unauthenticated'];
+const anonymousSubjects = ['system:anonymous', 'system:unauthenticated'];
 /** Kubernetes' default binding, which exposes only the version and health endpoints. */
 const harmless = 'system:public-info-viewer';
 
@@ -63,7 +63,7 @@ function anonymousFinding(status: number, bindings: readonly Binding[]): Finding
   const given = bindings
     .filter(
       ({ metadata: { name }, subjects = [] }) =>
-        name !== harmless && subjects.some((subject) => unknown.includes(subject.name)),
+        name !== harmless && subjects.some((subject) => anonymousSubjects.includes(subject.name)),
     )
     .map(({ metadata }) => metadata.name);
   if (status < 300)
@@ -75,7 +75,7 @@ function anonymousFinding(status: number, bindings: readonly Binding[]): Finding
   if (given.length > 0)
     return bad(
       about,
-      `anonymous users are granted permissions by ${some(given)}`,
+      `anonymous users are granted permissions by ${summarizeNames(given)}`,
       'delete these bindings, or remove the anonymous subjects from them',
     );
   return ok(about, 'requests without a certificate or token are rejected');

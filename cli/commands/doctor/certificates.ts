@@ -1,8 +1,8 @@
 /** Checks certificate expiry. */
 import { X509Certificate } from 'node:crypto';
 import type { ClusterClient } from '../../../client/cluster-client.js';
-import { bad, type Finding, look, ok } from './finding.js';
-import { authorityOf } from './nobody.js';
+import { bad, type Finding, warn, ok } from './finding.js';
+import { readCa } from './anonymous-request.js';
 
 const dayMs = 86_400_000;
 /** Within this many days of expiry, a restart renews the certificate. */
@@ -15,7 +15,7 @@ function checkExpiry(name: string, certificate: X509Certificate, nowMs: number, 
   const days = Math.floor((Date.parse(certificate.validTo) - nowMs) / dayMs);
   if (days < 0) return bad(about, `expired ${-days} days ago`, fix);
   const says = `expires in ${days} days`;
-  return days < soonDays ? look(about, says, fix) : ok(about, says);
+  return days < soonDays ? warn(about, says, fix) : ok(about, says);
 }
 
 /** The certificates of the client's kubeconfig, and the one that the server presented. */
@@ -24,7 +24,7 @@ export function certificateFindings(
   served: X509Certificate | undefined,
   renew: string,
 ): Finding[] {
-  const ca = authorityOf(client.config.getCurrentCluster());
+  const ca = readCa(client.config.getCurrentCluster());
   const own = client.config.getCurrentUser()?.certData;
   const certificates: [string, X509Certificate | undefined][] = [
     ['authority', ca && new X509Certificate(ca)],

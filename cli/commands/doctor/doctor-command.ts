@@ -1,8 +1,8 @@
 /** Defines `troupe doctor`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { jsonOnly } from '../../flags/shared-flags.js';
-import { folderName } from '../../../server/flags/shared-flags.js';
+import { parseJsonFormat } from '../../flags/shared-flags.js';
+import { parseDirectory } from '../../../server/flags/shared-flags.js';
 
 export function addDoctor(program: Command): void {
   program
@@ -11,12 +11,12 @@ export function addDoctor(program: Command): void {
     .option(
       '--data <dir>',
       `Data directory of the cluster or of a gateway; if no cluster runs there, this machine's fleet is checked (default: "./.troupe")`,
-      folderName,
+      parseDirectory,
     )
     .addOption(new Option('--fleet <file>', "Path to this machine's fleet file").conflicts('data'))
     .option('--bus <url>', 'NATS URL that the cluster uses, to check it too')
     .option('--store <url>', 'Redis URL that the cluster uses, to check it too')
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('doctor', ['', '--data /var/lib/troupe -o json']))
-    .action(async (options) => (await import('./main.js')).doctor(options));
+    .action(async (options) => (await import('./main.js')).runDoctor(options));
 }

@@ -1,6 +1,6 @@
 /** Checks that files with keys are readable only by their owner. */
 import { statSync } from 'node:fs';
-import { shownPath, shellWord } from '../../../server/process/command-line.js';
+import { displayPath, shellWord } from '../../../server/process/command-line.js';
 import { bad, type Finding, ok } from './finding.js';
 
 const others = 0o077;
@@ -10,7 +10,7 @@ export function modeFinding(about: string, file: string): Finding | undefined {
   const stat = statSync(file, { throwIfNoEntry: false });
   if (!stat || process.platform === 'win32') return undefined;
   const mode = stat.mode & 0o777;
-  const shown = shownPath(file);
+  const shown = displayPath(file);
   if ((mode & others) === 0) return ok(about, `only the owner can read ${shown}`);
   const closed = (stat.isDirectory() ? 0o700 : 0o600).toString(8);
   return bad(

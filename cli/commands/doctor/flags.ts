@@ -1,7 +1,7 @@
 /** Checks the security-related flags that the cluster was started with. */
 import { isMeant } from '../../../runtime/snapshots/encryption/resource-names.js';
 import { encryptionFile } from '../../../server/control-plane/encryption-file.js';
-import { bad, type Finding, look, ok } from './finding.js';
+import { bad, type Finding, warn, ok } from './finding.js';
 import { modeFinding } from './files.js';
 
 export type Flags = Readonly<Record<string, string>>;
@@ -12,7 +12,7 @@ export function flagFindings(flags: Flags, start: (...args: string[]) => string)
     ...encryptionFindings(flags['--encryption-config'], start),
     audit
       ? ok('audit', `requests are logged according to ${audit}`)
-      : look(
+      : warn(
           'audit',
           'audit logging is off, so there is no record of who changed what',
           start('--audit-policy', 'deploy/examples/audit-policy.yaml'),
@@ -26,7 +26,7 @@ function encryptionFindings(name: string | undefined, start: (...args: string[])
   const mend = `${start('--encryption-config', 'FILE')} (see docs/security/encryption-at-rest.md)`;
   if (name === undefined)
     return [
-      look(
+      warn(
         about,
         'Secrets are not encrypted at rest: anyone with access to the disk, a backup or Redis can read them',
         mend,
@@ -42,7 +42,7 @@ function encryptionFindings(name: string | undefined, start: (...args: string[])
       const rule = rules.find(({ resources }) => resources.some((resource) => isMeant('secrets', resource)));
       const [first] = rule?.providers ?? [];
       if (first && first.kind !== 'identity') return ok(about, `Secrets are encrypted with ${first.kind}`);
-      return look(
+      return warn(
         about,
         `${name} leaves Secrets unencrypted`,
         'list secrets in that file, with aesgcm as the first provider',

@@ -15,9 +15,9 @@ import { hostIn } from '../../../fleet/state/url-host.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';
-import { bad, type Finding, look, ok } from './finding.js';
+import { bad, type Finding, warn, ok } from './finding.js';
 import { flagFindings } from './flags.js';
-import { askAsNobody } from './nobody.js';
+import { requestAnonymously } from './anonymous-request.js';
 
 const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...flags]);
 const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the data directory)';
@@ -52,11 +52,11 @@ export async function fleetFindings(folder: FleetDirectory): Promise<Finding[]> 
 async function apiFindings(folder: FleetDirectory): Promise<Finding[]> {
   const client = await ClusterClient.connect({ kubeconfig: folder.kubeconfig });
   try {
-    const nobody = await askAsNobody(client.config, '/api/v1/secrets?limit=1');
+    const anonymous = await requestAnonymously(client.config, '/api/v1/secrets?limit=1');
     const renew = `the control plane renews it; \`${commandLine('certs')}\` shows all certificates`;
     return [
-      ...(await accessFindings(client, nobody.status, setCommand)),
-      ...certificateFindings(client, nobody.certificate, renew),
+      ...(await accessFindings(client, anonymous.status, setCommand)),
+      ...certificateFindings(client, anonymous.certificate, renew),
     ];
   } finally {
     client.close();
@@ -70,10 +70,10 @@ async function reachabilityFinding(folder: FleetDirectory, { controlMachines, po
       (error: Error) => [`${name} at ${address} (${error.message})`],
     ),
   );
-  const away = (await Promise.all(answers)).flat();
-  if (away.length === 0) return ok('control plane', 'all control-plane nodes are reachable');
+  const unreachable = (await Promise.all(answers)).flat();
+  if (unreachable.length === 0) return ok('control plane', 'all control-plane nodes are reachable');
   const fix = `start the machine, or replace it with \`${commandLine('machines', ['replace', 'NAME'])}\``;
-  return bad('control plane', `no response from ${away.join(', ')}`, fix);
+  return bad('control plane', `no response from ${unreachable.join(', ')}`, fix);
 }
 
 async function settingsFinding(folder: FleetDirectory): Promise<Finding> {
@@ -82,14 +82,14 @@ async function settingsFinding(folder: FleetDirectory): Promise<Finding> {
     states.flatMap(({ status, isOutdated }) => status?.settings.revision ?? (isOutdated ? 0 : [])),
   );
   if (revisions.size <= 1) return ok('settings', 'all reachable control-plane nodes have the same settings');
-  return look('settings', 'the control-plane nodes have different settings', `see \`${commandLine('settings')}\``);
+  return warn('settings', 'the control-plane nodes have different settings', `see \`${commandLine('settings')}\``);
 }
 
 function availabilityFinding(fleet: Fleet): Finding {
   const about = 'high availability';
   const warning = availabilityWarning(fleet, fleet.controlMachines.length);
   if (warning === undefined) return ok(about, 'the cluster tolerates the loss of any one control-plane node');
-  return look(about, warning, 'see docs/install/high-availability.md');
+  return warn(about, warning, 'see docs/install/high-availability.md');
 }
 
 function fileFindings(folder: FleetDirectory): Finding[] {

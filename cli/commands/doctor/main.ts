@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
-import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
@@ -11,7 +11,7 @@ import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';
 import type { Finding, Verdict } from './finding.js';
 import { type Flags, flagFindings } from './flags.js';
-import { askAsNobody } from './nobody.js';
+import { requestAnonymously } from './anonymous-request.js';
 import { serverFindings } from './servers.js';
 
 export interface DoctorOptions {
@@ -24,9 +24,9 @@ export interface DoctorOptions {
 }
 
 /** Sets the exit code to 1 if any check is `bad`. Throws if no cluster is running. */
-export async function doctor(options: DoctorOptions): Promise<void> {
+export async function runDoctor(options: DoctorOptions): Promise<void> {
   const { data = defaultData, output, bus, store } = options;
-  const fleet = chosenFleet(options);
+  const fleet = selectFleet(options);
   if (fleet) {
     if ((bus ?? store) !== undefined)
       throw new Error('--bus and --store do not apply: a fleet runs its own NATS and Redis');
@@ -34,20 +34,20 @@ export async function doctor(options: DoctorOptions): Promise<void> {
   }
   const folder = path.resolve(data);
   const run = runningCluster(folder);
-  refuseStopped(folder, run !== undefined);
-  const start = startWith(folder, run?.flags ?? {});
+  assertRunning(folder, run !== undefined);
+  const start = startCommandFormatter(folder, run?.flags ?? {});
   const client = await ClusterClient.connect({ data: folder });
   try {
-    const nobody = await askAsNobody(client.config, '/api/v1/secrets?limit=1');
+    const anonymous = await requestAnonymously(client.config, '/api/v1/secrets?limit=1');
     const findings = [
-      ...(await accessFindings(client, nobody.status, start)),
+      ...(await accessFindings(client, anonymous.status, start)),
       ...(run?.flags ? flagFindings(run.flags, start) : []),
-      ...certificateFindings(client, nobody.certificate, `restart the cluster to renew it: ${start()}`),
+      ...certificateFindings(client, anonymous.certificate, `restart the cluster to renew it: ${start()}`),
       ...fileFindings(folder),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');
-    if (!run) process.stderr.write(elsewhere);
+    if (!run) process.stderr.write(separateProcessesNote);
   } finally {
     client.close();
   }
@@ -58,7 +58,7 @@ const defaultData = './.troupe';
 /**
  * Returns this machine's fleet, unless the options or a cluster running in the default data directory select another.
  */
-function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetDirectory | undefined {
+function selectFleet({ data, fleet, bus, store }: DoctorOptions): FleetDirectory | undefined {
   const folder = new FleetDirectory(fleet ?? FLEET_FILE);
   if (fleet !== undefined) return folder;
   if (!folder.exists) return undefined;
@@ -67,27 +67,27 @@ function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetDirectory
 }
 
 /** These are persisted in the data directory, so a restart need not repeat them. */
-const kept = ['--api', '--runtime', '--nodes'];
+const persistedFlags = ['--api', '--runtime', '--nodes'];
 
 /** Returns a function that formats the cluster's start command with some flags added or replaced. */
-function startWith(folder: string, flags: Flags): (...args: string[]) => string {
+function startCommandFormatter(folder: string, flags: Flags): (...args: string[]) => string {
   return (...args) => {
-    const asBefore = Object.entries(flags).filter(([name]) => !kept.includes(name) && !args.includes(name));
+    const asBefore = Object.entries(flags).filter(([name]) => !persistedFlags.includes(name) && !args.includes(name));
     const words = asBefore.flatMap(([name, value]) => (value === 'true' ? [name] : [name, value]));
     return commandLine('up', [...dataFlag(folder), ...words, ...args]);
   };
 }
 
-const elsewhere =
+const separateProcessesNote =
   'Hosts and gateways run as separate processes: check their --encryption-config and --audit-policy yourself, and pass --bus and --store to check NATS and Redis.\n';
 
 /** Throws if no cluster is running. A gateway's data directory, which has a kubeconfig but no store, is accepted. */
-function refuseStopped(folder: string, runs: boolean): void {
+function assertRunning(folder: string, runs: boolean): void {
   if (runs) return;
   const isStopped = existsSync(path.join(folder, 'store'));
   if (!isStopped && existsSync(path.join(folder, 'admin.kubeconfig'))) return;
   throw new Error(
-    `no cluster is running in ${shownPath(folder)}; start one with: ${commandLine('up', dataFlag(folder))}`,
+    `no cluster is running in ${displayPath(folder)}; start one with: ${commandLine('up', dataFlag(folder))}`,
   );
 }
 

@@ -1,5 +1,5 @@
 /** Checks the NATS and Redis URLs for authentication and TLS, without connecting. Pure. */
-import { bad, type Finding, look, ok } from './finding.js';
+import { bad, type Finding, warn, ok } from './finding.js';
 
 interface Server {
   readonly name: string;
@@ -11,7 +11,7 @@ interface Server {
 const nats: Server = { name: 'NATS', flag: '--bus', secure: ['tls:'], caFlag: '--ca-file' };
 const redis: Server = { name: 'Redis', flag: '--store', secure: ['rediss:'], caFlag: '--store-ca-file' };
 
-const isNear = (host: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(host);
+const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(host);
 
 export function serverFindings(bus: string | undefined, store: string | undefined): Finding[] {
   return [...(bus ? findingsOf(nats, bus) : []), ...(store ? findingsOf(redis, store) : [])];
@@ -19,29 +19,29 @@ export function serverFindings(bus: string | undefined, store: string | undefine
 
 function findingsOf(server: Server, urls: string): Finding[] {
   const parsed = urls.split(',').flatMap((url) => URL.parse(url.trim()) ?? []);
-  const far = parsed.filter(({ hostname }) => !isNear(hostname));
+  const remote = parsed.filter(({ hostname }) => !isLoopback(hostname));
   return [
-    rightsOf(
+    authenticationFinding(
       server,
       parsed.some(({ username }) => username !== ''),
-      far.length > 0,
+      remote.length > 0,
     ),
-    tlsOf(server, far),
+    tlsFinding(server, remote),
   ];
 }
 
-function rightsOf({ name, flag }: Server, hasUser: boolean, isFar: boolean): Finding {
+function authenticationFinding({ name, flag }: Server, hasUser: boolean, isRemote: boolean): Finding {
   const about = `${name}: rights`;
   if (hasUser) return ok(about, `${flag} specifies a user`);
-  const who = isFar ? 'anyone who can reach the server' : 'every user of this machine';
+  const who = isRemote ? 'anyone who can reach the server' : 'every user of this machine';
   const says = `${flag} specifies no user, so unless key files are used, ${who} can read and modify the whole cluster`;
-  return (isFar ? bad : look)(about, says, 'see troupe rights --help and docs/install/manual.md');
+  return (isRemote ? bad : warn)(about, says, 'see troupe rights --help and docs/install/manual.md');
 }
 
-function tlsOf({ name, flag, secure, caFlag }: Server, far: readonly URL[]): Finding {
+function tlsFinding({ name, flag, secure, caFlag }: Server, remote: readonly URL[]): Finding {
   const about = `${name}: TLS`;
-  const open = far.filter(({ protocol }) => !secure.includes(protocol)).map(({ host }) => host);
+  const open = remote.filter(({ protocol }) => !secure.includes(protocol)).map(({ host }) => host);
   if (open.length > 0)
     return bad(about, `Secrets are sent to ${open.join(', ')} unencrypted`, `${flag} ${secure[0]}//… ${caFlag} CA`);
-  return ok(about, far.length > 0 ? 'connections are encrypted' : 'connections stay on this machine');
+  return ok(about, remote.length > 0 ? 'connections are encrypted' : 'connections stay on this machine');
 }

@@ -7,31 +7,31 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { withClient } from '../network/main.js';
 import { stepLines } from '../network/network-view.js';
-import { found } from '../network/trace-facts.js';
-import { edgeLines } from './edge-view.js';
+import { ignoreNotFound } from '../network/trace-facts.js';
+import { formatProxyStatus } from './status-view.js';
 import { traceUrl } from './trace.js';
 
-export interface EdgeOptions extends ConnectOptions {
+export interface IngressProxyOptions extends ConnectOptions {
   readonly node?: string;
   readonly output?: 'json';
 }
 
-const NOTHING =
+const NOT_RUNNING =
   'the ingress proxy is not running: there is no Ingress or Gateway, or --edge is off (see docs/guides/ingress.md)';
 
 /** Throws a one-line Error that includes the fix. */
-export async function edge(options: EdgeOptions): Promise<void> {
+export async function showIngressProxy(options: IngressProxyOptions): Promise<void> {
   await withClient(options, async (client) => {
-    const told = await toldEdge(client, options.node);
-    return { told, lines: edgeLines(told, Date.now()) };
+    const told = await fetchProxyStatus(client, options.node);
+    return { told, lines: formatProxyStatus(told, Date.now()) };
   });
 }
 
 /** Prints the proxy's access log. */
-export async function edgeLog(options: EdgeOptions & { readonly tail: string }): Promise<void> {
+export async function showIngressLog(options: IngressProxyOptions & { readonly tail: string }): Promise<void> {
   if (!/^\d{1,6}$/.test(options.tail)) throw new Error(`--tail must be a number of lines, not ${options.tail}`);
   await withClient(options, async (client) => {
-    const lines = await askNodes(client, options.node, async (proxy) =>
+    const lines = await queryNodes(client, options.node, async (proxy) =>
       text(await client.open('GET', `${proxy}/edge/requests`, { query: { tailLines: options.tail } })),
     );
     const requests = lines.split('\n').slice(0, -1);
@@ -40,21 +40,24 @@ export async function edgeLog(options: EdgeOptions & { readonly tail: string }):
 }
 
 /** Sets the exit code to 1 if the request would not reach a pod. */
-export async function traceEdge(asked: string, options: EdgeOptions & { readonly request: string }): Promise<void> {
-  const url = URL.parse(/^https?:\/\//.test(asked) ? asked : `http://${asked}`);
-  if (!url) throw new Error(`${asked} is not a valid URL, such as http://web.example/api`);
+export async function traceIngressUrl(
+  urlText: string,
+  options: IngressProxyOptions & { readonly request: string },
+): Promise<void> {
+  const url = URL.parse(/^https?:\/\//.test(urlText) ? urlText : `http://${urlText}`);
+  if (!url) throw new Error(`${urlText} is not a valid URL, such as http://web.example/api`);
   await withClient(options, async (client) => {
-    const trace = traceUrl(await toldEdge(client, options.node), url, options.request.toUpperCase());
+    const trace = traceUrl(await fetchProxyStatus(client, options.node), url, options.request.toUpperCase());
     if (trace.steps.some(({ remedy }) => remedy)) process.exitCode = 1;
     return { told: trace, lines: [...trace.steps.flatMap(stepLines), trace.outcome] };
   });
 }
 
-const toldEdge = (client: ClusterClient, node: string | undefined): Promise<IngressProxyStatus> =>
-  askNodes(client, node, (proxy) => client.get<IngressProxyStatus>(`${proxy}/edge`));
+const fetchProxyStatus = (client: ClusterClient, node: string | undefined): Promise<IngressProxyStatus> =>
+  queryNodes(client, node, (proxy) => client.get<IngressProxyStatus>(`${proxy}/edge`));
 
 /** Queries `node`, or else the first node that runs the proxy: all nodes serve the same routes. */
-async function askNodes<Told>(
+async function queryNodes<Told>(
   client: ClusterClient,
   node: string | undefined,
   ask: (proxy: string) => Promise<Told>,
@@ -63,8 +66,8 @@ async function askNodes<Told>(
   const names = items.map(({ metadata }) => metadata.name);
   if (node !== undefined && !names.includes(node)) throw new Error(`node ${node} not found`);
   for (const name of node === undefined ? names : [node]) {
-    const told = await found(ask(`/api/v1/nodes/${encodeURIComponent(name)}/proxy`));
+    const told = await ignoreNotFound(ask(`/api/v1/nodes/${encodeURIComponent(name)}/proxy`));
     if (told !== undefined) return told;
   }
-  throw new Error(NOTHING);
+  throw new Error(NOT_RUNNING);
 }

@@ -2,7 +2,7 @@
 import type { ProxyAction, ProxyListener } from '../../../networking/proxy/routing-table.js';
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
 import { type MatchedRoute, findRoute } from '../../../networking/proxy/find-route.js';
-import { actionText, pathText } from './edge-view.js';
+import { actionText, pathText } from './status-view.js';
 
 interface Step {
   readonly about: 'port' | 'host' | 'path' | 'service' | 'pods';
@@ -16,13 +16,16 @@ export interface UrlTrace {
   readonly outcome: string;
 }
 
-export function traceUrl(told: IngressProxyStatus, url: URL, method: string): UrlTrace {
+export function traceUrl(status: IngressProxyStatus, url: URL, method: string): UrlTrace {
   const port = Number(url.port) || (url.protocol === 'https:' ? 443 : 80);
-  const listener = told.listeners.find(({ id }) => told.places[id]?.some((place) => place.endsWith(`:${port}`)));
-  if (!listener) return { steps: [noListener(told, port)], outcome: 'It fails: connection refused.' };
-  const listens: Step = { about: 'port', says: `node ${told.node} listens on ${told.places[listener.id]!.join(', ')}` };
+  const listener = status.listeners.find(({ id }) => status.places[id]?.some((place) => place.endsWith(`:${port}`)));
+  if (!listener) return { steps: [noListener(status, port)], outcome: 'It fails: connection refused.' };
+  const listens: Step = {
+    about: 'port',
+    says: `node ${status.node} listens on ${status.places[listener.id]!.join(', ')}`,
+  };
   const route = findRoute(
-    { ...told, certificates: {} },
+    { ...status, certificates: {} },
     {
       port: listener.port,
       host: url.hostname,
@@ -33,7 +36,7 @@ export function traceUrl(told: IngressProxyStatus, url: URL, method: string): Ur
   );
   if (!route) return { steps: [listens], outcome: 'This port forwards raw connections, regardless of the URL.' };
   const steps = [listens, hostStep(route, url), ...ruleSteps(route, url)];
-  return withAction(told, listener, route.action, steps);
+  return withAction(status, listener, route.action, steps);
 }
 
 function noListener({ node, taken, listeners, places, problem }: IngressProxyStatus, port: number): Step {
@@ -81,7 +84,7 @@ function ruleSteps({ host, rule }: MatchedRoute, { pathname }: URL): Step[] {
 }
 
 function withAction(
-  told: IngressProxyStatus,
+  status: IngressProxyStatus,
   { serves }: ProxyListener,
   action: ProxyAction,
   steps: readonly Step[],
@@ -96,19 +99,19 @@ function withAction(
   if (action.kind === 'answer') return { steps, outcome: `It fails: ${action.status}.` };
   const target = action.targets.find(({ weight }) => weight > 0);
   if (!target || 'answer' in target) {
-    const says = actionText(told, action);
+    const says = actionText(status, action);
     const remedy = 'kubectl describe ingress shows what is missing';
     return {
       steps: [...steps, { about: 'service', says, remedy }],
       outcome: `It fails: ${target?.answer.status ?? 500}.`,
     };
   }
-  const pool = told.pools[target.pool];
-  const ends = pool?.ends.map(({ address, port }) => `${address}:${port}`) ?? [];
+  const pool = status.pools[target.pool];
+  const endpoints = pool?.ends.map(({ address, port }) => `${address}:${port}`) ?? [];
   const source = pool?.source ?? target.pool;
-  if (ends.length > 0)
+  if (endpoints.length > 0)
     return {
-      steps: [...steps, { about: 'pods', says: `${source} routes to ${ends.join(', ')}` }],
+      steps: [...steps, { about: 'pods', says: `${source} routes to ${endpoints.join(', ')}` }],
       outcome: 'A pod answers it.',
     };
   const remedy = `kubectl get endpointslices -n ${source.split('/')[0]} shows its endpoints`;

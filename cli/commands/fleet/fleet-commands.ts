@@ -6,19 +6,19 @@ import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { examples } from '../../../server/process/command-line.js';
 import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
-import { jsonOnly } from '../../flags/shared-flags.js';
-import { folderName, upTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
+import { parseJsonFormat } from '../../flags/shared-flags.js';
+import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 
-const dataFolder = '/var/lib/troupe-machine';
+const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
 const usesMax = 1_000;
 
 export function addFleet(program: Command): void {
   const api = processCommands().up.options.find(({ long }) => long === '--api')!;
-  const init = withCertificateYears(withSharedAddresses(beginning(program.command('init'))))
+  const init = withCertificateYears(withVirtualIpFlags(withSetupFlags(program.command('init'))))
     .description('Create a multi-node cluster on this machine and print the join command')
     .option('--cluster <name>', 'Cluster name', 'troupe')
-    .option('--from <dir>', 'Import the stopped `troupe up` cluster in this data directory', wholeName)
+    .option('--from <dir>', 'Import the stopped `troupe up` cluster in this data directory', parseAbsolutePath)
     .option(api.flags, 'Address and port of the API on all control-plane nodes (default: 0.0.0.0:6443)', api.parseArg!)
     .option('--kubeconfig-merge', 'Add the cluster to your kubeconfig ($KUBECONFIG or ~/.kube/config)');
   withSettings(init)
@@ -28,21 +28,21 @@ export function addFleet(program: Command): void {
         ? (await import('../../../fleet/install/init.js')).init(options)
         : (await import('../../../fleet/move-in/move-in.js')).migrateToFleet(options.from, options),
     );
-  withSettings(beginning(program.command('join')), ({ flag }) => isNodeSetting(flag))
+  withSettings(withSetupFlags(program.command('join')), ({ flag }) => isNodeSetting(flag))
     .description('Join this machine to a cluster')
     .argument('<token>', 'Join token, printed by `troupe init` or `troupe machines token`')
     .action(async (token, options) => (await import('../../../fleet/install/join.js')).join(token, options));
-  onMachine(program.command('run'))
+  withFleetFlag(program.command('run'))
     .description("Run this machine's processes in the foreground, as its systemd unit or container does")
     .addOption(runtimeOption('Container runtime (default: as at the last start)'))
     .action(async (options) => (await import('../../../fleet/supervisor/run.js')).run(options));
-  onMachine(program.command('reset'))
+  withFleetFlag(program.command('reset'))
     .description('Uninstall: remove what `troupe init` or `troupe join` created on this machine')
     .option('--yes', 'Do not ask for confirmation', false)
     .action(async (options) => (await import('../../../fleet/install/reset.js')).reset(options));
-  withSharedAddresses(onMachine(program.command('change-address')), ' (default: as before)')
+  withVirtualIpFlags(withFleetFlag(program.command('change-address')), ' (default: as before)')
     .description("Change a control-plane node's IP address, or record another node's new address")
-    .argument('[address]', "New IP address (default: this machine's first address)", ipAddress)
+    .argument('[address]', "New IP address (default: this machine's first address)", parseIpAddress)
     .option('--node <name>', 'Control-plane node whose address changed (default: this machine)')
     .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
     .action(async (address, options) =>
@@ -53,12 +53,12 @@ export function addFleet(program: Command): void {
   addBackup(program);
   addUpgrade(program);
   const store = program.command('store').description('Recover the store after losing quorum').helpCommand(false);
-  onMachine(store.command('recover'))
+  withFleetFlag(store.command('recover'))
     .description(
       'Continue with only this control-plane node after the others are permanently lost; first shows which data may be missing',
     )
     .option('--yes', 'Do not ask for confirmation', false)
-    .option('--address <address>', "This machine's new IP address, if it has changed", ipAddress)
+    .option('--address <address>', "This machine's new IP address, if it has changed", parseIpAddress)
     .action(async (options) => (await import('../../../fleet/recovery/recover-store.js')).recoverStore(options));
 }
 
@@ -67,26 +67,26 @@ function addSettings(program: Command): void {
     .command('settings')
     .description("Show and change a multi-node cluster's settings (the flags of `troupe init` and `troupe join`)")
     .helpCommand(false);
-  const changing = (command: Command) =>
-    asAdministrator(command)
+  const withChangeFlags = (command: Command) =>
+    withAdminFlags(command)
       .option('--machine <name>', 'Change the node settings of this machine only')
       .option('--dry-run', 'Validate the change without applying it', false);
-  onMachine(settings.command('list', { isDefault: true }))
+  withFleetFlag(settings.command('list', { isDefault: true }))
     .description('List the settings, and the revision that each control-plane node runs')
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./show-settings.js')).listSettings(options));
-  onMachine(settings.command('get'))
+  withFleetFlag(settings.command('get'))
     .description('Print the value of a cluster-wide setting, or the content of its file')
     .argument('<name>', 'Flag name without the leading dashes, e.g. encryption-config')
     .action(async (name, options) => (await import('./show-settings.js')).getSetting(name, options));
-  withSettings(changing(settings.command('set')))
+  withSettings(withChangeFlags(settings.command('set')))
     .description('Change settings and restart the affected processes, one control-plane node at a time')
     .addHelpText(
       'after',
       examples('settings', ['set --authentication-config oidc.yaml', 'set --machine m2 --node-labels disk=ssd']),
     )
     .action(async (options) => (await import('../../../fleet/settings/change-settings.js')).setSettings(options));
-  changing(settings.command('unset'))
+  withChangeFlags(settings.command('unset'))
     .description('Reset settings to their defaults')
     .argument('<names...>', 'Flag names without the leading dashes, e.g. load-balancer-pool')
     .allowUnknownOption()
@@ -98,7 +98,7 @@ function addSettings(program: Command): void {
 function addUpgrade(program: Command): void {
   const steps =
     'back: roll back to the previous version; status: show the versions of all hosts and gateways; finish: switch to the new storage format once all are upgraded, which rules out a rollback';
-  atStore(program.command('upgrade'))
+  withStoreFlags(program.command('upgrade'))
     .description("Restart this machine's processes on the installed version, without stopping pods")
     .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
@@ -109,37 +109,37 @@ function addUpgrade(program: Command): void {
     });
 }
 
-const atStore = (command: Command): Command =>
-  onMachine(command)
+const withStoreFlags = (command: Command): Command =>
+  withFleetFlag(command)
     .option('--store <url>', 'Redis URL of a manually installed cluster, e.g. redis://troupe.admin@HOST:6379')
     .option('--store-password-file <file>', 'File with the Redis password (or set TROUPE_STORE_PASSWORD)')
     .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
     .option('--cluster <name>', 'Cluster name in that Redis (default: troupe)');
 
 function addBackup(program: Command): void {
-  onMachine(program.command('backup'))
+  withFleetFlag(program.command('backup'))
     .description('Back up a running multi-node cluster to a file, on a control-plane node')
     .argument('<file>', 'File to create; it contains all secrets and is readable only by you')
     .addHelpText('after', examples('backup', ['/var/backups/troupe']))
     .action(async (file, options) => (await import('../../../fleet/backup/backup.js')).backup(file, options));
-  withSharedAddresses(beginning(program.command('restore')), ' (default: as before)')
+  withVirtualIpFlags(withSetupFlags(program.command('restore')), ' (default: as before)')
     .description('Restore a cluster from a backup, with this machine as its first node')
     .argument('<file>', 'Backup file created by `troupe backup`')
     .addHelpText('after', examples('restore', ['/var/backups/troupe --dry-run', '/var/backups/troupe']))
     .action(async (file, options) => (await import('../../../fleet/backup/restore.js')).restore(file, options));
 }
 
-const withSharedAddresses = (command: Command, more = ''): Command =>
+const withVirtualIpFlags = (command: Command, more = ''): Command =>
   command
     .option(
       '--store-address <address>',
       `Virtual IP for the store, for high availability: an unused address in this subnet${more}`,
-      ipAddress,
+      parseIpAddress,
     )
     .option(
       '--api-address <address>',
       `Virtual IP for the API, for high availability: another unused address${more}`,
-      ipAddress,
+      parseIpAddress,
     );
 
 function addMachines(program: Command): void {
@@ -148,33 +148,33 @@ function addMachines(program: Command): void {
     .alias('machine')
     .description('List, add, drain, replace and remove machines')
     .helpCommand(false);
-  asAdministrator(machines.command('list', { isDefault: true }))
+  withAdminFlags(machines.command('list', { isDefault: true }))
     .description("List the cluster's machines")
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./machines.js')).listMachines(options));
-  asAdministrator(machines.command('token'))
+  withAdminFlags(machines.command('token'))
     .description('Create a join token and print the join command')
     .option(
       '--control',
       'Join as a control-plane node, which also runs a host, a gateway, NATS and a store replica',
       false,
     )
-    .option('--hours <count>', 'Hours until the token expires', upTo(hoursMax), 1)
-    .option('--uses <count>', 'Number of machines that can use the token', upTo(usesMax), 1)
+    .option('--hours <count>', 'Hours until the token expires', integerUpTo(hoursMax), 1)
+    .option('--uses <count>', 'Number of machines that can use the token', integerUpTo(usesMax), 1)
     .action(async (options) => (await import('./machines.js')).printJoinToken(options));
-  asAdministrator(machines.command('remove'))
+  withAdminFlags(machines.command('remove'))
     .description('Remove a machine from the cluster, revoke its credentials and reschedule its pods')
     .argument('<name>', 'Machine name')
     .addHelpText('after', examples('machines', ['remove m4']))
     .action(async (name, options) => (await import('./machines.js')).removeMachine(name, options));
-  asAdministrator(machines.command('replace'))
+  withAdminFlags(machines.command('replace'))
     .description(
       'Print a join command for a machine that replaces this one; the old machine is removed when it is used',
     )
     .argument('<name>', 'Name of the machine to replace')
     .addHelpText('after', examples('machines', ['replace m2']))
     .action(async (name, options) => (await import('./machines.js')).replaceMachine(name, options));
-  asAdministrator(machines.command('drain'))
+  withAdminFlags(machines.command('drain'))
     .description('Evict pods from a machine and hand over its control-plane roles, so that it can be shut down')
     .argument('<name>', 'Machine name')
     .option('--force', 'Also evict pods that no controller will recreate', false)
@@ -182,7 +182,7 @@ function addMachines(program: Command): void {
     .action(async (name, options) =>
       (await import('../../../fleet/maintenance/drain-machine.js')).drainMachine(name, options),
     );
-  asAdministrator(machines.command('uncordon'))
+  withAdminFlags(machines.command('uncordon'))
     .description('Allow pods on a drained machine again')
     .argument('<name>', 'Machine name')
     .action(async (name, options) =>
@@ -190,16 +190,16 @@ function addMachines(program: Command): void {
     );
 }
 
-const onMachine = (command: Command): Command =>
+const withFleetFlag = (command: Command): Command =>
   command.option(
     '--fleet <file>',
     "Path to this machine's fleet file, which describes its cluster",
-    wholeName,
+    parseAbsolutePath,
     FLEET_FILE,
   );
 
-const asAdministrator = (command: Command): Command =>
-  onMachine(command).option(
+const withAdminFlags = (command: Command): Command =>
+  withFleetFlag(command).option(
     '--kubeconfig <file>',
     'Administrator kubeconfig (default: the one next to the fleet file)',
   );
@@ -207,22 +207,27 @@ const asAdministrator = (command: Command): Command =>
 const runtimeOption = (help = 'Container runtime'): Option =>
   new Option('--runtime <name>', help).choices(['docker', 'simulated']);
 
-const beginning = (command: Command): Command =>
-  onMachine(command)
+const withSetupFlags = (command: Command): Command =>
+  withFleetFlag(command)
     .option('--name <name>', "This machine's name in the cluster (default: its hostname)")
     .option(
       '--address <address>',
       'IP address at which other machines reach this one (default: its first address)',
-      ipAddress,
+      parseIpAddress,
     )
-    .option('--data <dir>', 'Data directory; must be new or empty, such as a mount point', wholeName, dataFolder)
+    .option(
+      '--data <dir>',
+      'Data directory; must be new or empty, such as a mount point',
+      parseAbsolutePath,
+      defaultDataDirectory,
+    )
     .addOption(runtimeOption().default('docker'))
     .option('--dry-run', 'Show what would be created, without changing anything', false);
 
 /** The path is made absolute, because `troupe reset` may later be run from another directory. */
-const wholeName = (text: string): string => path.resolve(folderName(text));
+const parseAbsolutePath = (text: string): string => path.resolve(parseDirectory(text));
 
-function ipAddress(text: string): string {
+function parseIpAddress(text: string): string {
   if (!isIPv4(text)) throw new InvalidArgumentError('Must be an IPv4 address.');
   return text;
 }
@@ -235,12 +240,12 @@ export function addCerts(program: Command): void {
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
     .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .addOption(new Option('--fleet <file>').default(FLEET_FILE).hideHelp())
-    .option('-o, --output <format>', 'Output format: json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('certs', ['', '-o json']))
     .action(async (options) => (await import('./certs.js')).certs(options));
   const steps =
     'begin: also trust a new CA; switch: serve certificates from the new CA; finish: stop trusting the old CA';
-  addEncryptionFlag(atStore(certs.command('rotate-ca')), '; must match the hosts')
+  addEncryptionFlag(withStoreFlags(certs.command('rotate-ca')), '; must match the hosts')
     .description('Rotate the API CA in three steps; without a step, show which is next')
     .addArgument(new Argument('[step]', steps).choices(['begin', 'switch', 'finish']))
     .addHelpText('after', examples('certs', ['rotate-ca', 'rotate-ca begin']))

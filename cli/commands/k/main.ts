@@ -2,7 +2,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { commandStart, commandText } from '../../../server/process/command-line.js';
 import { helpAsFlag } from '../../help-word.js';
-import { shownExample } from '../../../server/process/installation.js';
+import { exampleDisplayPath } from '../../../server/process/installation.js';
 import type { ApplyOptions } from './apply.js';
 import { normalizeArgs, checkCommand } from './command-words.js';
 import type { CreateOptions } from './create.js';
@@ -123,7 +123,7 @@ function addWriting(command: AddCommand): void {
   command(
     'apply',
     'Creates or changes objects so that they are as files say.',
-    [`apply -f ${shownExample('hello.yaml')}`, 'apply -f folder/', 'apply -f - < web.yaml'],
+    [`apply -f ${exampleDisplayPath('hello.yaml')}`, 'apply -f folder/', 'apply -f - < web.yaml'],
     async (session, _args, options: ApplyOptions) => (await import('./apply.js')).apply(session, options),
   )
     .requiredOption('-f, --filename <file...>', 'YAML or JSON file, folder, or - for stdin')
@@ -142,7 +142,7 @@ function addWriting(command: AddCommand): void {
     'Deletes objects and waits until they are gone.',
     [
       'delete pod web-0',
-      `delete -f ${shownExample('hello.yaml')}`,
+      `delete -f ${exampleDisplayPath('hello.yaml')}`,
       'delete pods -l app=hello',
       'delete pods --all --force',
     ],

@@ -4,10 +4,10 @@
  */
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { askedService } from './asked-service.js';
-import { networkLines, traceLines } from './network-view.js';
+import { parseServiceReference } from './service-reference.js';
+import { formatNetworkStatus, traceLines } from './network-view.js';
 import { traceConnection } from './trace.js';
-import { found, toldBy, traceFacts } from './trace-facts.js';
+import { ignoreNotFound, fetchNetworkStatus, fetchTraceFacts } from './trace-facts.js';
 
 export interface NetworkOptions extends ConnectOptions {
   readonly namespace?: string;
@@ -16,15 +16,15 @@ export interface NetworkOptions extends ConnectOptions {
 }
 
 /** Throws a one-line Error that includes the fix. */
-export async function network(options: NetworkOptions): Promise<void> {
+export async function showNetwork(options: NetworkOptions): Promise<void> {
   await withClient(options, async (client) => {
     const node = options.node ?? (await onlyNode(client));
-    const told = await toldBy(client, node, { namespace: options.namespace });
+    const told = await fetchNetworkStatus(client, node, { namespace: options.namespace });
     if (!told)
       throw new Error(
         `node ${node} does not route Service addresses; its conditions show why (see docs/troubleshooting.md)`,
       );
-    return { told, lines: networkLines(told) };
+    return { told, lines: formatNetworkStatus(told) };
   });
 }
 
@@ -32,14 +32,14 @@ export async function network(options: NetworkOptions): Promise<void> {
 export async function traceNetwork(podName: string, service: string, options: NetworkOptions): Promise<void> {
   await withClient(options, async (client) => {
     const namespace = options.namespace ?? client.namespace;
-    const asked = askedService(service, namespace);
+    const asked = parseServiceReference(service, namespace);
     const name = podName.replace(/^pods?\//, '');
-    const pod = await found(
+    const pod = await ignoreNotFound(
       client.get<Pod>(`/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}`),
     );
     if (!pod) throw new Error(`pod ${name} not found in namespace ${namespace}; use -n to select another namespace`);
     if (!pod.spec?.nodeName) throw new Error(`pod ${name} is not scheduled yet; troupe explain-placement shows why`);
-    const trace = traceConnection(await traceFacts(client, pod, asked));
+    const trace = traceConnection(await fetchTraceFacts(client, pod, asked));
     if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
     return { told: trace, lines: traceLines(trace) };
   });

@@ -1,16 +1,16 @@
 /** Defines `troupe network`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { jsonOnly } from '../../flags/shared-flags.js';
+import { parseJsonFormat } from '../../flags/shared-flags.js';
 
-export const ofKubeconfig = (command: Command): Command =>
+export const withKubeconfigFlags = (command: Command): Command =>
   command
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
     .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
-    .option('-o, --output <format>', 'Output format: json', jsonOnly);
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat);
 
 /** Configures a default subcommand, so that a leftover argument is reported as an unknown command. */
-export const standIn = (command: Command): Command =>
+export const asDefaultSubcommand = (command: Command): Command =>
   command.allowExcessArguments().hook('preAction', (_, { args: [word], parent }) => {
     const known = parent?.commands.map((one) => one.name()).join(', ');
     if (word !== undefined) parent?.error(`error: unknown command '${word}' (${parent.name()} has ${known})`);
@@ -21,13 +21,13 @@ export function addNetwork(program: Command): void {
     .command('network')
     .description('Inspect Service routing on a node, or trace a connection from a pod')
     .helpCommand(false);
-  standIn(ofKubeconfig(network.command('show', { isDefault: true })))
+  asDefaultSubcommand(withKubeconfigFlags(network.command('show', { isDefault: true })))
     .description("List a node's Service addresses, endpoints and routes, and when they last changed")
     .option('--node <name>', 'Node to query (required if there are several)')
     .option('-n, --namespace <name>', 'Show only Services in this namespace')
     .addHelpText('after', examples('network', ['', '--node a -n shop']))
-    .action(async (options) => (await import('./main.js')).network(options));
-  ofKubeconfig(network.command('trace'))
+    .action(async (options) => (await import('./main.js')).showNetwork(options));
+  withKubeconfigFlags(network.command('trace'))
     .description('Trace a connection from a pod to a Service; show where and why it fails, and the fix')
     .argument('<pod>', 'Source pod')
     .argument('<service>', 'Target Service: NAME or NAME.NAMESPACE, optionally with :PORT')

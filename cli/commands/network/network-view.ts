@@ -4,10 +4,11 @@ import { reportedFrontendsMax, type NetworkStatus } from '../../../networking/se
 import { columnsOf } from '../../output/table.js';
 import type { Step, Trace } from './trace.js';
 
-const endsShownMax = 3;
+const endpointsShownMax = 3;
 
-export function networkLines(told: NetworkStatus): string[] {
-  const { node, driver, rules, zone, addresses, pods, services, routes, joinedPods, problem, changedAt, taken } = told;
+export function formatNetworkStatus(status: NetworkStatus): string[] {
+  const { node, driver, rules, zone, addresses, pods, services, routes, joinedPods, problem, changedAt, taken } =
+    status;
   const facts: [string, string | undefined][] = [
     [
       'Node',
@@ -22,17 +23,17 @@ export function networkLines(told: NetworkStatus): string[] {
     ['Problem', problem],
   ];
   const shown = facts.flatMap(([name, text]) => (text === undefined ? [] : `${`${name}:`.padEnd(14)}${text}`));
-  return [...shown, '', ...frontLines(told)];
+  return [...shown, '', ...frontendLines(status)];
 }
 
-function frontLines({ fronts, frontsInAll }: NetworkStatus): string[] {
+function frontendLines({ fronts, frontsInAll }: NetworkStatus): string[] {
   if (fronts.length === 0) return ['No Service addresses on this node.'];
   const rows = fronts
     .map(({ service, front }) => [
       service,
       front.kind,
       `${front.address}:${front.port}/${front.protocol}`,
-      endsText(front),
+      endpointsText(front),
     ])
     .sort(([a = '', , one = ''], [b = '', , other = '']) => (`${a} ${one}` < `${b} ${other}` ? -1 : 1));
   const left = fronts.length < reportedFrontendsMax ? 0 : frontsInAll - fronts.length;
@@ -42,10 +43,10 @@ function frontLines({ fronts, frontsInAll }: NetworkStatus): string[] {
   ];
 }
 
-function endsText({ ends, whenEmpty, affinitySeconds, sources }: Frontend): string {
+function endpointsText({ ends, whenEmpty, affinitySeconds, sources }: Frontend): string {
   if (ends.length === 0) return whenEmpty === 'refuse' ? 'no endpoints: rejected' : 'no local endpoints: dropped';
-  const shown = ends.slice(0, endsShownMax).map(({ address, port }) => `${address}:${port}`);
-  const more = ends.length > endsShownMax ? [`${ends.length - endsShownMax} more`] : [];
+  const shown = ends.slice(0, endpointsShownMax).map(({ address, port }) => `${address}:${port}`);
+  const more = ends.length > endpointsShownMax ? [`${ends.length - endpointsShownMax} more`] : [];
   const notes = [
     ...(affinitySeconds ? [`session affinity ${affinitySeconds} s`] : []),
     ...(sources ? [`only from ${sources.join(', ')}`] : []),

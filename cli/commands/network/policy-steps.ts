@@ -4,10 +4,10 @@ import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 import { policyPod } from '../../../networking/policies/pod-sets.js';
-import { type Connection, isLetPass, judgedPolicies, type Way } from './policy-verdict.js';
-import { ruleLines, wayWords } from './policy-words.js';
+import { type Connection, isAllowed, evaluatePolicies, type Direction } from './policy-verdict.js';
+import { ruleLines, directionNames } from './policy-text.js';
 import type { Step } from './trace.js';
-import { endText, podWith, type TraceFacts } from './trace-facts.js';
+import { endpointText, podWith, type TraceFacts } from './trace-facts.js';
 
 export interface PolicySteps {
   readonly steps: readonly Step[];
@@ -19,22 +19,22 @@ export interface PolicySteps {
 
 /** The result for one endpoint. Endpoints with the same result share a step. */
 type Finding = Omit<Step, 'about' | 'says'> & {
-  readonly way: Way;
+  readonly way: Direction;
   readonly says: string;
   readonly end: ServiceEndpoint;
 };
 
 const NAMED_MAX = 3;
-const WAYS: readonly Way[] = ['out', 'in'];
+const WAYS: readonly Direction[] = ['out', 'in'];
 
 export function policySteps(facts: TraceFacts, ends: readonly ServiceEndpoint[], protocol: string): PolicySteps {
   const findings = WAYS.flatMap((way) => ends.flatMap((end) => findingOf(facts, way, end, protocol) ?? []));
   const alike = Map.groupBy(findings, ({ end: _end, ...said }) => JSON.stringify(said));
   const steps = [...alike.values()].map((group): Step => {
     const { way, says, end: _end, ...rest } = group[0]!;
-    const names = group.slice(0, NAMED_MAX).map(({ end }) => endText(facts, end));
+    const names = group.slice(0, NAMED_MAX).map(({ end }) => endpointText(facts, end));
     const more = group.length > NAMED_MAX ? ` and ${group.length - NAMED_MAX} more` : '';
-    return { about: wayWords[way], says: `to ${names.join(', ')}${more}: ${says}`, ...rest };
+    return { about: directionNames[way], says: `to ${names.join(', ')}${more}: ${says}`, ...rest };
   });
   const isElsewhere = ({ address }: ServiceEndpoint) =>
     podWith(facts, address)?.spec?.nodeName !== facts.client.spec?.nodeName;
@@ -46,7 +46,7 @@ export function policySteps(facts: TraceFacts, ends: readonly ServiceEndpoint[],
 }
 
 /** Returns undefined if no policy applies in that direction. */
-function findingOf(facts: TraceFacts, way: Way, end: ServiceEndpoint, protocol: string): Finding | undefined {
+function findingOf(facts: TraceFacts, way: Direction, end: ServiceEndpoint, protocol: string): Finding | undefined {
   const { client, policies } = facts;
   const server = podWith(facts, end.address);
   const connection: Connection = {
@@ -55,19 +55,19 @@ function findingOf(facts: TraceFacts, way: Way, end: ServiceEndpoint, protocol: 
     protocol,
     port: end.port,
   };
-  const judged = judgedPolicies(policies, way, connection);
-  if (judged.length === 0) return undefined;
-  const always = whyAlwaysOpen(facts, connection, server);
+  const evaluated = evaluatePolicies(policies, way, connection);
+  if (evaluated.length === 0) return undefined;
+  const always = findExemption(facts, connection, server);
   if (always) return { way, end, says: always };
   const port = `${end.port}/${protocol}`;
   const other = way === 'in' ? client.metadata.name : 'the endpoint';
-  const rules = judged.flatMap((policy) => ruleLines(policy, way, other, port));
-  if (isLetPass(judged)) return { way, end, says: 'allowed by a rule', rules };
+  const rules = evaluated.flatMap((policy) => ruleLines(policy, way, other, port));
+  if (isAllowed(evaluated)) return { way, end, says: 'allowed by a rule', rules };
   const node = (way === 'in' ? server : client)?.spec?.nodeName ?? '';
   if (policies.ignoredAt.includes(node))
     return { way, end, says: `not allowed by any rule, but node ${node} does not enforce NetworkPolicies`, rules };
   const whom = way === 'in' ? `from ${client.metadata.name}` : "to the pods (not to the Service's address)";
-  const remedy = `one of these policies, or a new one, needs an ${wayWords[way]} rule ${whom} for port ${port}`;
+  const remedy = `one of these policies, or a new one, needs an ${directionNames[way]} rule ${whom} for port ${port}`;
   return { way, end, says: 'not allowed by any rule', rules, remedy };
 }
 
@@ -75,7 +75,7 @@ function findingOf(facts: TraceFacts, way: Way, end: ServiceEndpoint, protocol: 
 const addressFor = ({ status }: Pod, { address }: ServiceEndpoint): string =>
   status?.podIPs?.find(({ ip }) => ip?.includes(':') === address.includes(':'))?.ip ?? status?.podIP ?? '';
 
-function whyAlwaysOpen(facts: TraceFacts, { from, to }: Connection, server: Pod | undefined): string | undefined {
+function findExemption(facts: TraceFacts, { from, to }: Connection, server: Pod | undefined): string | undefined {
   const { client, node, service } = facts;
   if (from.address === to.address) return 'a pod can always reach itself';
   const pods = node && parseIpRange(node.pods);

@@ -7,7 +7,7 @@ import { type Labels, matchesSelector } from '../../../schemas/meta/label-select
 import { type NetworkPolicy, type AllowRule, compilePolicy } from '../../../networking/policies/compile-policy.js';
 import { elementsOf, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
 
-export type Way = 'in' | 'out';
+export type Direction = 'in' | 'out';
 type Ingress = NonNullable<NonNullable<NetworkPolicy['spec']>['ingress']>[number];
 
 /** An ingress or egress rule. `peers` is its `from` or `to`. */
@@ -35,27 +35,31 @@ export interface KnownPolicies {
   readonly namespaces: ReadonlyMap<string, Labels>;
 }
 
-export interface JudgedRule extends Rule {
+export interface EvaluatedRule extends Rule {
   readonly isPeer: boolean;
   readonly isPort: boolean;
 }
 
-export interface JudgedPolicy {
+export interface EvaluatedPolicy {
   readonly policy: NetworkPolicy;
   /** In the policy's own order. */
-  readonly rules: readonly JudgedRule[];
+  readonly rules: readonly EvaluatedRule[];
 }
 
 /** Evaluates the policies that apply to the source's egress (`out`) or the destination's ingress (`in`). */
-export function judgedPolicies(known: KnownPolicies, way: Way, connection: Connection): readonly JudgedPolicy[] {
-  const { pod } = way === 'in' ? connection.to : connection.from;
+export function evaluatePolicies(
+  known: KnownPolicies,
+  direction: Direction,
+  connection: Connection,
+): readonly EvaluatedPolicy[] {
+  const { pod } = direction === 'in' ? connection.to : connection.from;
   const limits = (policy: NetworkPolicy) => {
-    const { namespace, selector, [way]: passages } = compilePolicy(policy);
+    const { namespace, selector, [direction]: passages } = compilePolicy(policy);
     return passages !== undefined && namespace === pod?.namespace && matchesSelector(selector, pod.labels);
   };
   return known.policies.filter(limits).map((policy) => {
-    const lets = (rule: Rule) => letsPass(withOnly(policy, way, rule), way, connection, known.namespaces);
-    const rules = rulesOf(policy, way).map(({ peers, ports }) => ({
+    const lets = (rule: Rule) => allows(withOnly(policy, direction, rule), direction, connection, known.namespaces);
+    const rules = rulesOf(policy, direction).map(({ peers, ports }) => ({
       peers,
       ports,
       isPeer: lets({ peers }),
@@ -66,23 +70,28 @@ export function judgedPolicies(known: KnownPolicies, way: Way, connection: Conne
 }
 
 /** Traffic is allowed if no policy applies, or if any rule of any policy matches. */
-export const isLetPass = (judged: readonly JudgedPolicy[]): boolean =>
+export const isAllowed = (judged: readonly EvaluatedPolicy[]): boolean =>
   judged.length === 0 || judged.some(({ rules }) => rules.some(({ isPeer, isPort }) => isPeer && isPort));
 
-const rulesOf = ({ spec }: NetworkPolicy, way: Way): readonly Rule[] =>
-  way === 'in'
+const rulesOf = ({ spec }: NetworkPolicy, direction: Direction): readonly Rule[] =>
+  direction === 'in'
     ? (spec?.ingress ?? []).map(({ from, ports }) => ({ peers: from, ports }))
     : (spec?.egress ?? []).map(({ to, ports }) => ({ peers: to, ports }));
 
-function withOnly(policy: NetworkPolicy, way: Way, { peers, ports }: Rule): NetworkPolicy {
-  const rules = way === 'in' ? { ingress: [{ from: peers, ports }] } : { egress: [{ to: peers, ports }] };
+function withOnly(policy: NetworkPolicy, direction: Direction, { peers, ports }: Rule): NetworkPolicy {
+  const rules = direction === 'in' ? { ingress: [{ from: peers, ports }] } : { egress: [{ to: peers, ports }] };
   return { ...policy, spec: { ...policy.spec, ...rules } };
 }
 
-function letsPass(policy: NetworkPolicy, way: Way, connection: Connection, namespaces: KnownPolicies['namespaces']) {
-  const { sets, [way]: passages = [] } = compilePolicy(policy);
+function allows(
+  policy: NetworkPolicy,
+  direction: Direction,
+  connection: Connection,
+  namespaces: KnownPolicies['namespaces'],
+) {
+  const { sets, [direction]: passages = [] } = compilePolicy(policy);
   const { to, protocol, port } = connection;
-  const other = way === 'in' ? connection.from : to;
+  const other = direction === 'in' ? connection.from : to;
   const isIn = (set: PodSet | undefined, { pod }: Side, element: string) =>
     set !== undefined && pod !== undefined && elementsOf(set, pod, namespaces.get(pod.namespace)).includes(element);
   return passages.some(

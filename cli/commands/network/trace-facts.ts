@@ -7,12 +7,12 @@ import type { NetworkStatus } from '../../../networking/services/network-status.
 import { enforcesPolicies } from '../../../networking/policies/enforcement.js';
 import type { NetworkPolicy } from '../../../networking/policies/compile-policy.js';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import type { AskedService } from './asked-service.js';
+import type { ServiceReference } from './service-reference.js';
 import type { KnownPolicies } from './policy-verdict.js';
 
 export interface TraceFacts {
   readonly client: Pod;
-  readonly asked: AskedService;
+  readonly target: ServiceReference;
   readonly service?: Service | undefined;
   /** Other namespaces that have a Service of this name, if it was not found. */
   readonly elsewhere: readonly string[];
@@ -31,7 +31,7 @@ interface TracedPolicies extends KnownPolicies {
 }
 
 /** Turns a 404 into undefined. */
-export async function found<T>(asked: Promise<T>): Promise<T | undefined> {
+export async function ignoreNotFound<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
     return await asked;
   } catch (error) {
@@ -40,7 +40,7 @@ export async function found<T>(asked: Promise<T>): Promise<T | undefined> {
   }
 }
 
-export async function traceFacts(client: ClusterClient, pod: Pod, asked: AskedService): Promise<TraceFacts> {
+export async function fetchTraceFacts(client: ClusterClient, pod: Pod, asked: ServiceReference): Promise<TraceFacts> {
   const [from, to] = [pod.metadata.namespace ?? '', asked.namespace];
   const list = async <T>(path: string, query?: Readonly<Record<string, string>>) =>
     (await client.get<{ readonly items: readonly T[] }>(path, query)).items;
@@ -48,10 +48,10 @@ export async function traceFacts(client: ClusterClient, pod: Pod, asked: AskedSe
     list<NetworkPolicy>(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`);
   const labelSelector = `kubernetes.io/service-name=${asked.name}`;
   const [service, slices, pods, node, ofClient, ofPods] = await Promise.all([
-    found(client.get<Service>(`/api/v1/namespaces/${to}/services/${asked.name}`)),
+    ignoreNotFound(client.get<Service>(`/api/v1/namespaces/${to}/services/${asked.name}`)),
     list<EndpointSlice>(`/apis/discovery.k8s.io/v1/namespaces/${to}/endpointslices`, { labelSelector }),
     list<Pod>(`/api/v1/namespaces/${to}/pods`),
-    toldBy(client, pod.spec?.nodeName ?? '', { service: `${to}/${asked.name}` }),
+    fetchNetworkStatus(client, pod.spec?.nodeName ?? '', { service: `${to}/${asked.name}` }),
     policiesIn(from),
     from === to ? [] : policiesIn(to),
   ]);
@@ -61,18 +61,18 @@ export async function traceFacts(client: ClusterClient, pod: Pod, asked: AskedSe
   const selected = pods.filter(({ metadata }) => isSelected(service, metadata.labels));
   return {
     client: pod,
-    asked,
+    target: asked,
     service,
     elsewhere: alike.map(({ metadata }) => metadata.namespace ?? ''),
     slices,
     pods,
     node,
-    policies: await tracedPolicies(client, [...ofClient, ...ofPods], [from, to], [pod, ...selected]),
+    policies: await fetchPolicies(client, [...ofClient, ...ofPods], [from, to], [pod, ...selected]),
   };
 }
 
 /** `pods` are the pods on both sides. If there are no policies, nothing more is read. */
-async function tracedPolicies(
+async function fetchPolicies(
   client: ClusterClient,
   policies: readonly NetworkPolicy[],
   namespaces: readonly string[],
@@ -80,7 +80,9 @@ async function tracedPolicies(
 ): Promise<TracedPolicies> {
   if (policies.length === 0) return { policies, namespaces: new Map(), ignoredAt: [] };
   const read = async (plural: string, names: readonly string[]) => {
-    const objects = [...new Set(names)].map((name) => found(client.get<KubeObject>(`/api/v1/${plural}/${name}`)));
+    const objects = [...new Set(names)].map((name) =>
+      ignoreNotFound(client.get<KubeObject>(`/api/v1/${plural}/${name}`)),
+    );
     return (await Promise.all(objects)).filter((object) => object !== undefined);
   };
   const nodeNames = pods.flatMap(({ spec }) => spec?.nodeName ?? []);
@@ -100,7 +102,7 @@ export const podWith = ({ pods }: TraceFacts, address: string): Pod | undefined 
   );
 
 /** Formats `db-0 (10.200.0.3:5432)`, or just the address if no pod has it. */
-export function endText(facts: TraceFacts, { address, port }: ServiceEndpoint): string {
+export function endpointText(facts: TraceFacts, { address, port }: ServiceEndpoint): string {
   const pod = podWith(facts, address);
   return pod ? `${pod.metadata.name} (${address}:${port})` : `${address}:${port}`;
 }
@@ -110,10 +112,10 @@ export const isSelected = (service: Service | undefined, labels: Pod['metadata']
   Object.keys(service?.spec?.selector ?? {}).length > 0 && containsLabels(service?.spec?.selector, labels);
 
 /** Fetches a node's network status. */
-export function toldBy(
+export function fetchNetworkStatus(
   client: ClusterClient,
   node: string,
   query: Readonly<Record<string, string | undefined>>,
 ): Promise<NetworkStatus | undefined> {
-  return found(client.get<NetworkStatus>(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/network`, query));
+  return ignoreNotFound(client.get<NetworkStatus>(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/network`, query));
 }

@@ -2,9 +2,9 @@
 import type { Service } from '../../../schemas/meta/object.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
-import { whyNobodyServes } from './missing-ends.js';
+import { explainMissingEndpoints } from './missing-endpoints.js';
 import { type PolicySteps, policySteps } from './policy-steps.js';
-import { endText, type TraceFacts } from './trace-facts.js';
+import { endpointText, type TraceFacts } from './trace-facts.js';
 
 export interface Step {
   readonly about: 'name' | 'port' | 'pods' | 'rule' | 'egress' | 'ingress' | 'answer';
@@ -24,40 +24,40 @@ export interface Trace {
 
 type Port = NonNullable<NonNullable<Service['spec']>['ports']>[number];
 
-const [ended, left] = [
+const [finish, prepend] = [
   (outcome: Trace['outcome'], ...steps: Step[]): Trace => ({ steps, outcome }),
   (steps: readonly Step[], { steps: more, outcome }: Trace): Trace => ({ steps: [...steps, ...more], outcome }),
 ];
 
 export function traceConnection(facts: TraceFacts): Trace {
-  const { asked, service } = facts;
-  const name = `${asked.name}.${asked.namespace}`;
-  if (!service) return ended('name not found', missingService(facts));
+  const { target, service } = facts;
+  const name = `${target.name}.${target.namespace}`;
+  if (!service) return finish('name not found', missingService(facts));
   const { type, externalName, clusterIPs = [] } = service.spec ?? {};
   if (type === 'ExternalName')
-    return ended('leaves the cluster', { about: 'name', says: `${name} is an alias for ${externalName}` });
-  const dns = whyNoName(facts);
-  if (dns) return ended('name not found', dns);
+    return finish('leaves the cluster', { about: 'name', says: `${name} is an alias for ${externalName}` });
+  const dns = explainDnsPolicy(facts);
+  if (dns) return finish('name not found', dns);
   const isHeadless = clusterIPs[0] === 'None' || clusterIPs.length === 0;
   const step: Step = {
     about: 'name',
     says: `${name} resolves to ${isHeadless ? "its pods' addresses (headless)" : clusterIPs[0]}`,
   };
-  return left([step], isHeadless ? traceHeadless(facts) : tracePort(facts, service));
+  return prepend([step], isHeadless ? traceHeadless(facts) : tracePort(facts, service));
 }
 
-function missingService({ asked, elsewhere, client }: TraceFacts): Step {
+function missingService({ target, elsewhere, client }: TraceFacts): Step {
   const there = elsewhere[0];
   const remedy = there
-    ? `it exists in namespace ${there}: use ${asked.name}.${there}`
-    : `kubectl get services -n ${asked.namespace} lists the existing Services`;
-  const isOwn = asked.namespace === client.metadata.namespace;
-  const where = `namespace ${asked.namespace}${isOwn ? " (the pod's namespace)" : ''}`;
-  return { about: 'name', says: `Service ${asked.name} not found in ${where}`, remedy };
+    ? `it exists in namespace ${there}: use ${target.name}.${there}`
+    : `kubectl get services -n ${target.namespace} lists the existing Services`;
+  const isOwn = target.namespace === client.metadata.namespace;
+  const where = `namespace ${target.namespace}${isOwn ? " (the pod's namespace)" : ''}`;
+  return { about: 'name', says: `Service ${target.name} not found in ${where}`, remedy };
 }
 
 /** Detects pods that use the node's resolver, which cannot resolve Services. */
-function whyNoName({ client }: TraceFacts): Step | undefined {
+function explainDnsPolicy({ client }: TraceFacts): Step | undefined {
   const { dnsPolicy, hostNetwork } = client.spec ?? {};
   if (dnsPolicy !== 'Default' && (dnsPolicy !== 'ClusterFirst' || !hostNetwork)) return undefined;
   const policy = hostNetwork ? 'ClusterFirstWithHostNet' : 'ClusterFirst';
@@ -67,33 +67,33 @@ function whyNoName({ client }: TraceFacts): Step | undefined {
 
 /** DNS returns the pods' addresses, so no Service rule is involved. */
 function traceHeadless(facts: TraceFacts): Trace {
-  const missing = whyNobodyServes(facts, undefined);
-  if (missing) return ended('name not found', missing);
+  const missing = explainMissingEndpoints(facts, undefined);
+  if (missing) return finish('name not found', missing);
   const step: Step = {
     about: 'pods',
     says: "clients connect directly to a pod's port; Service ports are not translated",
   };
   const target = headlessTarget(facts);
   if (target)
-    return left(
+    return prepend(
       [step],
-      tracePolicies(facts, target, () => ended('may connect')),
+      tracePolicies(facts, target, () => finish('may connect')),
     );
   const open: Step = {
     about: 'port',
     says: 'NetworkPolicies can only be checked for a specific port: use NAME:NUMBER',
     isOpen: true,
   };
-  return ended('may connect', step, ...(facts.policies.policies.length > 0 ? [open] : []));
+  return finish('may connect', step, ...(facts.policies.policies.length > 0 ? [open] : []));
 }
 
 /** Returns the ready endpoints at the requested port number or name, or undefined if there are none. */
-function headlessTarget({ slices, asked }: TraceFacts) {
-  const isNumber = /^\d+$/.test(asked.port ?? '');
+function headlessTarget({ slices, target }: TraceFacts) {
+  const isNumber = /^\d+$/.test(target.port ?? '');
   const portOf = ({ ports = [] }: TraceFacts['slices'][number]) =>
     isNumber
-      ? (ports.find(({ port }) => String(port) === asked.port) ?? { port: Number(asked.port), protocol: 'TCP' })
-      : ports.find(({ name }) => asked.port === undefined || name === asked.port);
+      ? (ports.find(({ port }) => String(port) === target.port) ?? { port: Number(target.port), protocol: 'TCP' })
+      : ports.find(({ name }) => target.port === undefined || name === target.port);
   const ends = slices.flatMap((slice) => {
     const { port, protocol = 'TCP' } = portOf(slice) ?? {};
     const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
@@ -103,19 +103,19 @@ function headlessTarget({ slices, asked }: TraceFacts) {
 }
 
 function tracePort(facts: TraceFacts, service: Service): Trace {
-  const { asked } = facts;
+  const { target } = facts;
   const ports = service.spec?.ports ?? [];
-  const isAsked = ({ name, port }: Port) => String(port) === asked.port || name === asked.port;
-  const port = asked.port === undefined ? ports[0] : ports.find(isAsked);
+  const isAsked = ({ name, port }: Port) => String(port) === target.port || name === target.port;
+  const port = target.port === undefined ? ports[0] : ports.find(isAsked);
   if (!port) {
     const known = ports.map(({ name, port: number }) => (name ? `${number} (${name})` : String(number))).join(', ');
-    const says = `the Service has no port ${asked.port}`;
-    return ended('refused', { about: 'port', says, remedy: `its ports: ${known || 'none'}` });
+    const says = `the Service has no port ${target.port}`;
+    return finish('refused', { about: 'port', says, remedy: `its ports: ${known || 'none'}` });
   }
   const step: Step = { about: 'port', says: `${port.port}/${port.protocol} maps to targetPort ${port.targetPort}` };
-  const missing = whyNobodyServes(facts, port);
-  if (missing && service.metadata.name !== 'kubernetes') return ended('refused', step, missing);
-  return left([step], traceRule(facts, service, port));
+  const missing = explainMissingEndpoints(facts, port);
+  if (missing && service.metadata.name !== 'kubernetes') return finish('refused', step, missing);
+  return prepend([step], traceRule(facts, service, port));
 }
 
 function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port): Trace {
@@ -124,7 +124,7 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
   if (!node) {
     const remedy =
       "the node's NetworkUnavailable condition and its startup output show why (see docs/troubleshooting.md)";
-    return ended('no answer', { about: 'rule', says: `${where} does not route Service addresses`, remedy });
+    return finish('no answer', { about: 'rule', says: `${where} does not route Service addresses`, remedy });
   }
   const address = service.spec?.clusterIP;
   const isMeant = ({ front }: { front: Frontend }) =>
@@ -132,22 +132,22 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
   const front = node.fronts.find(isMeant)?.front;
   if (!front || node.problem) {
     const says = `${where} has ${front ? 'an outdated' : 'no'} rule for ${address}:${port}${node.problem ? `: ${node.problem}` : ''}`;
-    return ended('no answer', {
+    return finish('no answer', {
       about: 'rule',
       says,
       remedy: 'the node retries within 30 seconds; see its log for details',
     });
   }
-  if (front.ends.length === 0) return ended(...unserved(front, where));
-  const ends = front.ends.map((end) => endText(facts, end));
+  if (front.ends.length === 0) return finish(...explainNoEndpoints(front, where));
+  const ends = front.ends.map((end) => endpointText(facts, end));
   const says = `${where} routes ${address}:${port} to ${ends.length === 1 ? '' : 'one of '}${ends.join(', ')}`;
-  return left(
+  return prepend(
     [{ about: 'rule', says }],
     tracePolicies(facts, front, (judged) => traceAnswers(facts, front, judged)),
   );
 }
 
-function unserved({ whenEmpty }: Frontend, where: string): [Trace['outcome'], Step] {
+function explainNoEndpoints({ whenEmpty }: Frontend, where: string): [Trace['outcome'], Step] {
   if (whenEmpty === 'refuse')
     return [
       'refused',
@@ -169,8 +169,8 @@ function tracePolicies(
   next: (judged: PolicySteps) => Trace,
 ): Trace {
   const judged = policySteps(facts, ends, protocol);
-  if (judged.open.length === 0) return ended('no answer', ...judged.steps);
-  const trace = left(judged.steps, next(judged));
+  if (judged.open.length === 0) return finish('no answer', ...judged.steps);
+  const trace = prepend(judged.steps, next(judged));
   return judged.open.length < ends.length && trace.outcome === 'connects'
     ? { ...trace, outcome: 'may connect' }
     : trace;
@@ -182,18 +182,18 @@ function traceAnswers(facts: TraceFacts, { protocol }: Frontend, { open, closedT
   const tried = (facts.node?.tried ?? []).filter((one) => isAmong(open, one));
   const own = tried.filter((one) => one.outcome !== 'is silent' || !isAmong(closedToNode, one));
   const bad = own.filter(({ outcome }) => outcome !== 'answers');
-  if (tried.length === 0) return ended('may connect', { about: 'answer', says: `${protocol} ports cannot be probed` });
+  if (tried.length === 0) return finish('may connect', { about: 'answer', says: `${protocol} ports cannot be probed` });
   if (bad.length === 0 && own.length < tried.length) {
     const says = "pods on other nodes do not respond to this node's probe, which their policies may block";
-    return ended('may connect', { about: 'answer', says, isOpen: true });
+    return finish('may connect', { about: 'answer', says, isOpen: true });
   }
-  if (bad.length === 0) return ended('connects', { about: 'answer', says: "every pod responds to the node's probe" });
+  if (bad.length === 0) return finish('connects', { about: 'answer', says: "every pod responds to the node's probe" });
   const isRefused = bad.every(({ outcome }) => outcome === 'refuses');
-  const names = bad.map((end) => endText(facts, end)).join(', ');
+  const names = bad.map((end) => endpointText(facts, end)).join(', ');
   const says = `${names}: ${isRefused ? 'nothing listens on that port' : 'no response'}`;
   const remedy = isRefused
     ? 'targetPort must be the port that the container listens on, and it must listen on all addresses, not only 127.0.0.1'
     : 'the container may be hanging, or a firewall on the node may be dropping the traffic';
   const outcome = bad.length < tried.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
-  return ended(outcome, { about: 'answer', says, remedy });
+  return finish(outcome, { about: 'answer', says, remedy });
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
-import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
@@ -38,7 +38,7 @@ interface StatusOptions {
   readonly data?: string;
 }
 
-export async function status({ output, data }: StatusOptions): Promise<void> {
+export async function showStatus({ output, data }: StatusOptions): Promise<void> {
   const wanted = data === undefined ? undefined : path.resolve(data);
   const running = runningClusters().filter(({ folder }) => wanted === undefined || folder === wanted);
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
@@ -49,9 +49,9 @@ export async function status({ output, data }: StatusOptions): Promise<void> {
 
 function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined): string[] {
   const stopped = clusters.some(({ fleet }) => fleet) ? [] : stoppedFleet(wanted);
-  if (clusters.length === 0) return [noneRuns(wanted), ...stopped];
+  if (clusters.length === 0) return [describeNoCluster(wanted), ...stopped];
   const rows = clusters.map(({ folder, api, nodes, runtime, since, process: pid, fleet }) => [
-    shownPath(folder),
+    displayPath(folder),
     api,
     nodes?.toString() ?? (fleet && (fleet.role === 'pods' || !isRoot()) ? '-' : 'unreachable'),
     runtime || '-',
@@ -83,7 +83,7 @@ async function fleetStatusOf({ folder, fleet, pid, runtime, since }: RunningFlee
   const { cluster, machine, data, ports } = fleet;
   const own = localControlPlaneNode(fleet);
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
-  const nodes = own && (await nodesInTime({ kubeconfig: folder.kubeconfig }));
+  const nodes = own && (await countNodesWithTimeout({ kubeconfig: folder.kubeconfig }));
   return {
     folder: data,
     api: `https://${hostIn(address)}:${ports.api}`,
@@ -95,25 +95,25 @@ async function fleetStatusOf({ folder, fleet, pid, runtime, since }: RunningFlee
   };
 }
 
-const nodesInTime = (where: ConnectOptions): Promise<number | undefined> =>
-  Promise.race([nodesOf(where), pause(answerDeadlineMs, undefined, { ref: false })]);
+const countNodesWithTimeout = (where: ConnectOptions): Promise<number | undefined> =>
+  Promise.race([countNodes(where), pause(answerDeadlineMs, undefined, { ref: false })]);
 
-function noneRuns(wanted: string | undefined): string {
+function describeNoCluster(wanted: string | undefined): string {
   const folder = wanted ?? path.resolve('.troupe');
-  const where = wanted === undefined ? 'on this machine' : `in ${shownPath(wanted)}`;
+  const where = wanted === undefined ? 'on this machine' : `in ${displayPath(wanted)}`;
   const isStopped = existsSync(path.join(folder, 'store'));
   const start = commandLine('up', dataFlag(folder));
-  return `No cluster is running ${where}.${isStopped ? ` The cluster in ${shownPath(folder)} is stopped; start it with: ${start}` : ''}`;
+  return `No cluster is running ${where}.${isStopped ? ` The cluster in ${displayPath(folder)} is stopped; start it with: ${start}` : ''}`;
 }
 
 async function statusOf({ folder, run, since }: RunningCluster): Promise<ClusterStatus> {
   const { url, runtime, pid } = run;
-  const nodes = await nodesInTime({ data: folder });
+  const nodes = await countNodesWithTimeout({ data: folder });
   return { folder, api: url, ...(nodes !== undefined && { nodes }), runtime, since: since.toISOString(), process: pid };
 }
 
 /** Counts nodes cheaply, by listing one and adding `remainingItemCount`. */
-async function nodesOf(where: ConnectOptions): Promise<number | undefined> {
+async function countNodes(where: ConnectOptions): Promise<number | undefined> {
   try {
     const client = await ClusterClient.connect(where);
     const { items, metadata } = await client.get<NodeCount>('/api/v1/nodes', { limit: '1' });

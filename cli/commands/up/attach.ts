@@ -4,21 +4,21 @@
  */
 import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:fs';
 import path from 'node:path';
-import { chosenDocker } from '../../../server/node/chosen-docker.js';
+import { resolveDockerAddress } from '../../../server/node/docker-address.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
-import { keptMachine } from '../../../server/node/kept-machine.js';
-import { sayNextSteps } from './next-steps.js';
+import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
+import { printNextSteps } from './next-steps.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { isOwnBuild, type RunFile, runningCluster } from '../../../server/process/run-file.js';
-import { flagsNotTaken } from './start-flags.js';
+import { ignoredFlags } from './start-flags.js';
 import type { UpOptions } from './up.js';
 
-const lookEveryMs = 500;
+const pollIntervalMs = 500;
 
 export async function attach(run: RunFile, dataFolder: string, options: UpOptions, progress: Progress): Promise<void> {
   const attached = options.detach || process.connected ? '.' : '; following its log. Ctrl-C leaves it running.';
   progress.say(`Troupe is already running (process ${run.pid}, ${run.runtime} runtime)${attached}`);
-  const others = flagsNotTaken(options, run);
+  const others = ignoredFlags(options, run);
   if (others.length > 0)
     progress.say(
       `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${commandLine('down', [...dataFlag(dataFolder), '--keep-pods'])}`,
@@ -28,31 +28,32 @@ export async function attach(run: RunFile, dataFolder: string, options: UpOption
       `That process runs a different version of Troupe. To switch without stopping containers: kill ${run.pid}, then ${commandLine('up', dataFlag(dataFolder))}`,
     );
   const kubeconfigPath = path.join(dataFolder, 'admin.kubeconfig');
-  sayNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);
+  printNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);
   if (options.kubeconfigMerge)
-    await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+    await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
   if (options.demo) {
-    const docker = run.runtime === 'docker' ? chosenDocker(keptMachine(dataFolder)?.docker) : undefined;
+    const docker =
+      run.runtime === 'docker' ? resolveDockerAddress(readPersistedMachine(dataFolder)?.docker) : undefined;
     await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   }
   if (process.connected) (await import('./detached-start.js')).reportReady();
-  if (!options.detach) await showLog(dataFolder);
+  if (!options.detach) await followLog(dataFolder);
   process.exit(0);
 }
 
 /** Follows the log until the cluster stops or the user presses Ctrl-C. */
-function showLog(dataFolder: string): Promise<void> {
+function followLog(dataFolder: string): Promise<void> {
   const log = path.join(dataFolder, 'troupe.log');
   closeSync(openSync(log, 'a'));
   let shown = readFileSync(log).length;
   return new Promise((resolve) => {
-    watchFile(log, { interval: lookEveryMs }, () => {
+    watchFile(log, { interval: pollIntervalMs }, () => {
       // After a rotation the file is absent for a moment, and then shorter.
       const text = existsSync(log) ? readFileSync(log) : Buffer.alloc(0);
       process.stdout.write(text.subarray(text.length < shown ? 0 : shown));
       shown = text.length;
     });
-    setInterval(() => void (runningCluster(dataFolder) ?? resolve()), lookEveryMs);
+    setInterval(() => void (runningCluster(dataFolder) ?? resolve()), pollIntervalMs);
     process.on('SIGINT', () => resolve());
   });
 }

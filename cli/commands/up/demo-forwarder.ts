@@ -10,11 +10,11 @@ const answerDeadlineMs = 5_000;
 const connectionsMax = 200;
 
 /** Responds on behalf of a simulated pod, which has no network. */
-export type StandIn = (pod: ReadyPod, request: IncomingMessage, response: ServerResponse) => void;
+export type SimulatedResponder = (pod: ReadyPod, request: IncomingMessage, response: ServerResponse) => void;
 
 /** Listens on 127.0.0.1:8080 or the next free port, and resolves with the URL. Does not keep the process alive. */
-export async function startForwarder(pods: ReadyPods, standIn?: StandIn): Promise<string> {
-  const server = http.createServer((request, response) => answer(pods.inTurn(), request, response, standIn));
+export async function startForwarder(pods: ReadyPods, simulate?: SimulatedResponder): Promise<string> {
+  const server = http.createServer((request, response) => answer(pods.inTurn(), request, response, simulate));
   server.maxConnections = connectionsMax;
   for (let port = firstPort; ; port++) {
     try {
@@ -32,14 +32,14 @@ function answer(
   pods: readonly ReadyPod[],
   request: IncomingMessage,
   response: ServerResponse,
-  standIn?: StandIn,
+  simulate?: SimulatedResponder,
 ): void {
   const [pod, ...others] = pods;
   if (!pod)
     return void response
       .writeHead(503, { 'content-type': 'text/plain', 'retry-after': '1' })
       .end('No hello pod is ready.\n');
-  if (standIn) return standIn(pod, request, response);
+  if (simulate) return simulate(pod, request, response);
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return void response.writeHead(405, { allow: 'GET, HEAD' }).end();
   const options = {

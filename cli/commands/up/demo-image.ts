@@ -6,11 +6,11 @@ import { putBusyboxImage } from '../../../node-agent/containers/docker-local-ima
 import { installDebianPackages } from '../../../server/process/debian-install.js';
 import { onPath } from '../../../server/node/docker-engine.js';
 import type { Progress } from '../../../server/process/progress.js';
-import { agreed, isAnybodyThere } from '../../../server/process/question.js';
+import { confirm, isInteractive } from '../../../server/process/prompt.js';
 
 const busyboxPaths = ['/bin/busybox', '/usr/bin/busybox'];
 
-interface Asking {
+interface InstallOptions {
   /** Install missing packages without asking. */
   readonly yes: boolean;
   readonly progress: Progress;
@@ -21,9 +21,9 @@ export async function buildDemoImage(
   docker: DockerAddress,
   tag: string,
   folder: string,
-  asking: Asking,
+  options: InstallOptions,
 ): Promise<void> {
-  const busybox = await staticBusybox(asking);
+  const busybox = await staticBusybox(options);
   const file = (name: string, executable = false) => ({
     content: readFileSync(path.join(folder, name), 'utf8'),
     executable,
@@ -38,13 +38,13 @@ export async function buildDemoImage(
   await putBusyboxImage(docker, tag, { busybox, files, changes: ['CMD ["/bin/serve"]', 'EXPOSE 8080'] });
 }
 
-async function staticBusybox({ yes, progress }: Asking): Promise<string> {
+async function staticBusybox({ yes, progress }: InstallOptions): Promise<string> {
   const found = await firstStatic();
   if (found) return found;
   const missing = 'the demo image requires a static busybox: apt-get install busybox-static';
   if (process.getuid?.() !== 0 || !onPath('apt-get')) throw new Error(missing);
-  if (!yes && !isAnybodyThere()) throw new Error(`${missing} (or pass --yes to install it)`);
-  if (!yes && !(await agreed('The demo image requires the Debian package busybox-static. Install it?', true)))
+  if (!yes && !isInteractive()) throw new Error(`${missing} (or pass --yes to install it)`);
+  if (!yes && !(await confirm('The demo image requires the Debian package busybox-static. Install it?', true)))
     throw new Error(missing);
   await installDebianPackages(['busybox-static'], progress);
   const installed = await firstStatic();

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { buildDemoImage } from './demo-image.js';
-import { type StandIn, startForwarder } from './demo-forwarder.js';
+import { type SimulatedResponder, startForwarder } from './demo-forwarder.js';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { onPath } from '../../../server/node/docker-engine.js';
@@ -59,7 +59,7 @@ async function run(options: DemoOptions): Promise<void> {
   await progress.step('Waiting for the demo pods', () => untilReady(pods, options));
   const url = await startForwarder(
     pods,
-    docker ? undefined : standIn(readFileSync(path.join(folder, 'page.html'), 'utf8')),
+    docker ? undefined : simulatedResponder(readFileSync(path.join(folder, 'page.html'), 'utf8')),
   );
   announce(url, pods, options);
 }
@@ -89,7 +89,7 @@ function announce(url: string, pods: ReadyPods, options: DemoOptions): void {
 }
 
 /** Serves the demo page for a simulated pod, with a note that no container is involved. */
-function standIn(page: string): StandIn {
+function simulatedResponder(page: string): SimulatedResponder {
   return ({ name, ip, node }, { url }, response) => {
     if (url === '/cgi-bin/who')
       return void response

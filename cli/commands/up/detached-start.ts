@@ -2,30 +2,30 @@
 import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
-import { makeDataFolder } from '../../../server/node/data-folder.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
+import { createDataDirectory } from '../../../server/node/data-directory.js';
 import type { Progress } from '../../../server/process/progress.js';
 
 /** Prints the child's output up to that point. If the child exits instead, its exit code is passed on. */
 export async function startDetached(dataFolder: string, logName: string, progress: Progress): Promise<void> {
-  const isNew = makeDataFolder(dataFolder);
+  const isNew = createDataDirectory(dataFolder);
   const log = path.join(dataFolder, logName);
-  const code = await started(log);
+  const code = await spawnUntilReady(log);
   process.stderr.write(readFileSync(log));
   if (code !== undefined) {
     process.exitCode = code;
-    if (isNew) await (await import('./refused-start.js')).removeTraces(dataFolder);
+    if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataFolder);
     return;
   }
   const down = commandLine('down', dataFlag(dataFolder));
-  progress.say(`\nThe cluster is running in the background and logs to ${shownPath(log)}. Stop it with \`${down}\`.`);
+  progress.say(`\nThe cluster is running in the background and logs to ${displayPath(log)}. Stop it with \`${down}\`.`);
 }
 
 /**
  * Resolves with undefined once the child is ready, or with its exit code if it exits first. The child gets its own
  * session, so it outlives the terminal.
  */
-function started(log: string): Promise<number | undefined> {
+function spawnUntilReady(log: string): Promise<number | undefined> {
   // Append mode lets the file be truncated for rotation while the process writes to it.
   const output = openSync(log, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
   const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d');

@@ -1,19 +1,19 @@
 /** Prints how to reach the cluster and what to try next, at the end of every start. */
 import path from 'node:path';
-import { commandLine, dataFlag, shellWord, shownPath } from '../../../server/process/command-line.js';
+import { commandLine, dataFlag, shellWord, displayPath } from '../../../server/process/command-line.js';
 import { onPath } from '../../../server/node/docker-engine.js';
-import { shownExample } from '../../../server/process/installation.js';
+import { exampleDisplayPath } from '../../../server/process/installation.js';
 import type { Progress } from '../../../server/process/progress.js';
 
-export interface ClusterPlace {
+export interface ClusterInfo {
   readonly url: string;
   readonly kubeconfigPath: string;
   readonly runtime: string;
 }
 
-export function sayNextSteps({ url, kubeconfigPath, runtime }: ClusterPlace, progress: Progress): void {
+export function printNextSteps({ url, kubeconfigPath, runtime }: ClusterInfo, progress: Progress): void {
   progress.say(`  API         ${url}`);
-  progress.say(`  kubeconfig  ${shownPath(kubeconfigPath)}\n`);
+  progress.say(`  kubeconfig  ${displayPath(kubeconfigPath)}\n`);
   progress.say('Try next:');
   for (const command of commandsFor(kubeconfigPath, runtime)) progress.say(`  ${command}`);
   if (!onPath('kubectl'))
@@ -35,6 +35,6 @@ function commandsFor(kubeconfigPath: string, runtime: string): string[] {
     // With Docker, the example needs the image that the demo builds.
     runtime === 'docker'
       ? commandLine('up', ['--demo', ...ofCluster])
-      : client('apply', '-f', shownExample('hello.yaml')),
+      : client('apply', '-f', exampleDisplayPath('hello.yaml')),
   ];
 }

@@ -34,29 +34,29 @@ export class ReadyPods {
   /** Lists and watches until the process exits, restarting the watch if it fails. */
   async follow(): Promise<never> {
     for (;;) {
-      await this.#once().catch(() => {});
+      await this.#listAndWatch().catch(() => {});
       await pause(retryMs);
     }
   }
 
-  async #once(): Promise<void> {
+  async #listAndWatch(): Promise<void> {
     const { client, types, at } = this.session;
     const where = at(types.named('pods'));
     const query = { labelSelector: this.labelSelector };
     const list = await client.get<{ metadata: { resourceVersion: string }; items: ApiObject[] }>(where, query);
     this.#ready.clear();
-    for (const pod of list.items) this.#see(pod);
+    for (const pod of list.items) this.#update(pod);
     const stream = await client.open('GET', where, {
       query: { ...query, watch: '1', resourceVersion: list.metadata.resourceVersion },
     });
     for await (const { type, object } of jsonLines<WatchEvent<ApiObject>>(stream)) {
       if (type === 'ERROR') return;
       if (type === 'DELETED') this.#ready.delete(object.metadata.name);
-      else if (type !== 'BOOKMARK') this.#see(object);
+      else if (type !== 'BOOKMARK') this.#update(object);
     }
   }
 
-  #see({ metadata, spec, status }: ApiObject): void {
+  #update({ metadata, spec, status }: ApiObject): void {
     const conditions = (status?.conditions ?? []) as { type: string; status: string }[];
     const isReady =
       !metadata.deletionTimestamp &&

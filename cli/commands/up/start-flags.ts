@@ -2,8 +2,8 @@
  * The flags that cannot change while a cluster runs, so that a second `troupe up` can report which of its flags are
  * ignored. Pure.
  */
-import { accessFlagsIn } from '../../../server/auth/access-options.js';
-import { edgeFlagsByName } from '../../../server/flags/edge-flags.js';
+import { accessFlagValues } from '../../../server/auth/access-options.js';
+import { ingressProxyFlagValues } from '../../../server/flags/ingress-proxy-flags.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import type { RunFile } from '../../../server/process/run-file.js';
 import type { UpOptions } from './up.js';
@@ -38,7 +38,7 @@ function flagsOf(options: UpOptions): Flags {
     '--node-monitor-grace-period': options.nodeMonitorGracePeriod,
     '--rebalance': options.rebalance,
     '--authorization-mode': options.authorizationMode,
-    ...accessFlagsIn(options),
+    ...accessFlagValues(options),
     '--encryption-config': options.encryptionConfig,
     '--network': options.network,
     '--load-balancer': options.loadBalancer,
@@ -46,20 +46,20 @@ function flagsOf(options: UpOptions): Flags {
     '--service-cidr': options.serviceCidr,
     '--service-driver': options.serviceDriver,
     '--edge': options.edge,
-    ...edgeFlagsByName(options),
+    ...ingressProxyFlagValues(options),
   };
   const given = Object.entries(flags).filter(([, value]) => value !== undefined && value !== false);
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));
 }
 
 /** Also includes the values chosen for flags that were not given. */
-export function flagsInForce(options: UpOptions, machine: MachineOptions, url: string): Flags {
+export function effectiveFlags(options: UpOptions, machine: MachineOptions, url: string): Flags {
   const nodes = machine.runtime === 'docker' ? 1 : machine.nodes;
   return { '--api': new URL(url).host, ...flagsOf(options), '--runtime': machine.runtime, '--nodes': String(nodes) };
 }
 
 /** Returns the flags, such as `--nodes 5` or `--rebalance`, that differ from those of the running cluster. */
-export function flagsNotTaken(options: UpOptions, { flags, runtime, url }: RunFile): readonly string[] {
+export function ignoredFlags(options: UpOptions, { flags, runtime, url }: RunFile): readonly string[] {
   const hasOther = ([name, value]: [string, string]) => {
     if (name === '--api' && value === new URL(url).host) return false;
     // Older versions recorded only the runtime.

@@ -3,27 +3,27 @@ import path from 'node:path';
 import type { AccessFlags } from '../../../server/auth/access-options.js';
 import { apiPortsOf } from '../../../server/api/api-ports.js';
 import type { AuthorizationMode } from '../../../server/auth/authorization.js';
-import { chooseMachine, type MachineChoice } from '../../../server/node/choose-machine.js';
-import { type BalancerPoolFlag, balancerPoolIn } from '../../../server/flags/balancer-pool-flag.js';
-import { type NodeGraceFlag, nodeGraceIn } from '../../../server/flags/node-grace-flag.js';
-import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
-import { makeDataFolder } from '../../../server/node/data-folder.js';
+import { resolveMachineOptions, type MachineChoice } from '../../../server/node/resolve-machine-options.js';
+import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
+import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
+import { createDataDirectory } from '../../../server/node/data-directory.js';
 import { startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
-import { keepMachine, keptMachine } from '../../../server/node/kept-machine.js';
+import { persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
-import { sayNextSteps } from './next-steps.js';
+import { printNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../../../actors/scheduler/profiles/default-profile.js';
 import { removeRunFile, runningCluster, writeRunFile } from '../../../server/process/run-file.js';
-import { askedServiceRanges } from '../../../server/control-plane/service-ranges.js';
-import { flagsInForce } from './start-flags.js';
+import { parseServiceRangeFlag } from '../../../server/control-plane/service-ranges.js';
+import { effectiveFlags } from './start-flags.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
-import { runningTwin } from '../../../server/lifecycle/twin-cluster.js';
+import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 
 export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag {
   readonly data: string;
@@ -69,31 +69,31 @@ export async function up(options: UpOptions): Promise<void> {
     return (await import('./attach.js')).attach(running, dataFolder, options, progress);
   if (options.detach)
     return (await import('./detached-start.js')).startDetached(dataFolder, running ? 'demo.log' : 'up.log', progress);
-  const isNew = makeDataFolder(dataFolder);
+  const isNew = createDataDirectory(dataFolder);
   try {
-    await startHere(options, dataFolder, scheduler, progress);
+    await startInForeground(options, dataFolder, scheduler, progress);
   } catch (error) {
-    if (isNew) await (await import('./refused-start.js')).removeTraces(dataFolder);
+    if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataFolder);
     throw error;
   }
 }
 
-async function startHere(
-  asked: UpOptions,
+async function startInForeground(
+  given: UpOptions,
   dataFolder: string,
   scheduler: SchedulerConfiguration | undefined,
   progress: Progress,
 ): Promise<void> {
-  const kept = keptMachine(dataFolder);
-  const options = { ...asked, authorizationMode: asked.authorizationMode ?? kept?.authorizationMode };
+  const kept = readPersistedMachine(dataFolder);
+  const options = { ...given, authorizationMode: given.authorizationMode ?? kept?.authorizationMode };
   const { authorizationMode, api } = options;
-  const machine = await chooseMachine(options, dataFolder, progress);
-  if (machine.runtime === 'docker') refuseTwin(dataFolder);
+  const machine = await resolveMachineOptions(options, dataFolder, progress);
+  if (machine.runtime === 'docker') assertNotRunningCopy(dataFolder);
   const apiPorts = apiPortsOf(api?.port, kept?.apiPort);
   const cluster = await startCluster(options, apiPorts, dataFolder, machine, scheduler, progress);
   const { url, kubeconfigPath } = cluster;
-  writeRunFile(dataFolder, { url, runtime: machine.runtime, flags: flagsInForce(options, machine, url) });
-  keepMachine(dataFolder, machine, { apiHost: api?.host ?? defaultHost, apiPort: cluster.port, authorizationMode });
+  writeRunFile(dataFolder, { url, runtime: machine.runtime, flags: effectiveFlags(options, machine, url) });
+  persistMachine(dataFolder, machine, { apiHost: api?.host ?? defaultHost, apiPort: cluster.port, authorizationMode });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataFolder, name)));
   stopOnSignals(cluster, dataFolder, machine, progress);
   announce(cluster, apiPorts, machine, progress);
@@ -101,7 +101,7 @@ async function startHere(
   if (!api && kept?.apiHost !== undefined && kept.apiHost !== defaultHost)
     progress.say(`The API listens on ${defaultHost} only. The last start used --api ${kept.apiHost}:${kept.apiPort}`);
   if (options.kubeconfigMerge)
-    await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+    await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
   if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   if (process.connected) (await import('./detached-start.js')).reportReady();
@@ -109,18 +109,18 @@ async function startHere(
 }
 
 /** The two clusters would remove each other's containers. */
-function refuseTwin(dataFolder: string): void {
-  const twin = runningTwin(dataFolder);
+function assertNotRunningCopy(dataFolder: string): void {
+  const twin = findRunningOriginal(dataFolder);
   if (twin === undefined) return;
   throw new Error(
-    `${shownPath(dataFolder)} is a copy of ${shownPath(twin)}, which is running, and both would manage the same containers. Stop that cluster, or inspect the copy with --runtime simulated`,
+    `${displayPath(dataFolder)} is a copy of ${displayPath(twin)}, which is running, and both would manage the same containers. Stop that cluster, or inspect the copy with --runtime simulated`,
   );
 }
 
 /** The scheduler configuration code is loaded only if a flag needs it. */
 async function schedulerOf(options: UpOptions): Promise<SchedulerConfiguration | undefined> {
   if (options.schedulerConfig === undefined && !options.rebalance) return undefined;
-  return (await import('../../../server/control-plane/scheduler-config.js')).schedulingOf(options);
+  return (await import('../../../server/control-plane/scheduler-config.js')).loadSchedulerConfiguration(options);
 }
 
 /** Starts an embedded cluster, or one on the given NATS and Redis. */
@@ -178,9 +178,9 @@ async function startCluster(
     encryptionConfig,
     network: options.network,
     edge: options.edge,
-    balancerPool: balancerPoolIn(options),
-    nodeGraceMs: nodeGraceIn(options),
-    serviceRanges: askedServiceRanges(options.serviceCidr),
+    balancerPool: parseBalancerFlags(options),
+    nodeGraceMs: parseNodeGraceMs(options),
+    serviceRanges: parseServiceRangeFlag(options.serviceCidr),
     apiHost,
     apiPorts,
     logger,
@@ -199,16 +199,16 @@ function announce(cluster: Cluster, [wanted]: readonly number[], machine: Machin
   // performance.now() counts from the process's start.
   progress.say(`\nTroupe is ready after ${(performance.now() / 1000).toFixed(2)} s (${nodes}).`);
   if (cluster.notice !== undefined) progress.say(`${cluster.notice}\n`);
-  sayNextSteps({ ...cluster, runtime: machine.runtime }, progress);
+  printNextSteps({ ...cluster, runtime: machine.runtime }, progress);
 }
 
 function stopOnSignals(cluster: Cluster, dataFolder: string, machine: MachineOptions, progress: Progress): void {
   const command = (name: string) => commandLine(name, dataFlag(dataFolder));
   onStopSignal(async (signal) => {
     progress.say(
-      `\n${signal}: stopping; the data is kept in ${shownPath(dataFolder)}. (Send it again to exit immediately.)`,
+      `\n${signal}: stopping; the data is kept in ${displayPath(dataFolder)}. (Send it again to exit immediately.)`,
     );
-    const kept = machine.runtime === 'docker' ? podsOf(cluster) : 0;
+    const kept = machine.runtime === 'docker' ? countRunningPods(cluster) : 0;
     await cluster.stop();
     removeRunFile(dataFolder);
     if (kept > 0)
@@ -219,7 +219,7 @@ function stopOnSignals(cluster: Cluster, dataFolder: string, machine: MachineOpt
   });
 }
 
-function podsOf({ caches }: Cluster): number {
+function countRunningPods({ caches }: Cluster): number {
   const pods = caches.loaded('pods')?.list() ?? [];
   return pods.filter(({ fields }) => fields?.['spec.nodeName'] && fields['status.phase'] === 'Running').length;
 }

@@ -3,11 +3,11 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
 import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
-import { commandLine, shellWord, shownPath } from '../../../server/process/command-line.js';
+import { commandLine, shellWord, displayPath } from '../../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { issueCertificate, type Issued, type Wanted } from './issued-certificate.js';
-import { readPeople, writePerson } from './people-record.js';
-import { userLine } from './user-line.js';
+import { issueCertificate, type IssuedCertificate, type CertificateSpec } from './issue-certificate.js';
+import { readUsers, writeUser } from './user-records.js';
+import { userCommand } from './user-command.js';
 
 export interface AddOptions extends ConnectOptions {
   readonly group?: readonly string[];
@@ -25,30 +25,30 @@ export async function addUser(name: string, options: AddOptions): Promise<void> 
   if (existsSync(file)) throw new Error(`${file} already exists: remove it, or choose another path with --out FILE`);
   const client = await ClusterClient.connect(options);
   try {
-    const known = (await readPeople(client)).get(registeredUserKey(name));
+    const known = (await readUsers(client)).get(registeredUserKey(name));
     const groups = options.group ?? (options.renew ? known?.groups : undefined) ?? [];
-    if (known?.until !== undefined && !options.renew) throw new Error(whyKnown(known, options));
+    if (known?.until !== undefined && !options.renew) throw new Error(describeExistingUser(known, options));
     const wanted = { name, groups, days: options.days };
     const issued = await acceptedCertificate(client, wanted, known);
     const facts = { ...clusterOf(client, options.server), user: issued, userName: name };
     writeFileSync(file, kubeconfig(facts), { mode: 0o600, flag: 'wx' });
     const [since, until] = [issued.sinceMs, issued.untilMs].map((ms) => new Date(ms).toISOString());
-    await writePerson(client, { ...known, name, groups, since: since!, until: until! }, issued.sinceMs);
-    const mayAll = await mayDoEverything(client, wanted);
+    await writeUser(client, { ...known, name, groups, since: since!, until: until! }, issued.sinceMs);
+    const mayAll = await hasFullAccess(client, wanted);
     for (const line of report(file, facts.server, wanted, until!, mayAll)) process.stdout.write(`${line}\n`);
   } finally {
     client.close();
   }
 }
 
-const whyKnown = ({ name, until = '' }: RegisteredUser, place: ConnectOptions): string =>
-  `user ${name} already exists, with a certificate that expires on ${until.slice(0, 10)}. To issue another certificate, run ${userLine(['add', name, '--renew'], place)}. To revoke the existing one, run ${userLine(['remove', name], place)}`;
+const describeExistingUser = ({ name, until = '' }: RegisteredUser, place: ConnectOptions): string =>
+  `user ${name} already exists, with a certificate that expires on ${until.slice(0, 10)}. To issue another certificate, run ${userCommand(['add', name, '--renew'], place)}. To revoke the existing one, run ${userCommand(['remove', name], place)}`;
 
 async function acceptedCertificate(
   client: ClusterClient,
-  wanted: Wanted,
+  wanted: CertificateSpec,
   known: RegisteredUser | undefined,
-): Promise<Issued> {
+): Promise<IssuedCertificate> {
   const refusedBeforeMs = Date.parse(known?.refusedBefore ?? '') || 0;
   for (let i = 0; i < TRIES; i++) {
     const issued = await issueCertificate(client, wanted);
@@ -68,7 +68,7 @@ function clusterOf({ config }: ClusterClient, given: string | undefined) {
 }
 
 /** True if RBAC is not enforced, for example. */
-async function mayDoEverything(client: ClusterClient, { name, groups }: Wanted): Promise<boolean> {
+async function hasFullAccess(client: ClusterClient, { name, groups }: CertificateSpec): Promise<boolean> {
   const resourceAttributes = { verb: '*', group: '*', resource: '*' };
   const spec = { user: name, groups: [...groups, 'system:authenticated'], resourceAttributes };
   const where = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
@@ -76,15 +76,21 @@ async function mayDoEverything(client: ClusterClient, { name, groups }: Wanted):
   return status.allowed;
 }
 
-function report(file: string, server: string, { name, groups }: Wanted, until: string, mayAll: boolean): string[] {
+function report(
+  file: string,
+  server: string,
+  { name, groups }: CertificateSpec,
+  until: string,
+  mayAll: boolean,
+): string[] {
   const [group] = groups;
   const subject = group === undefined ? `--user=${shellWord(name)}` : `--group=${shellWord(group)}`;
   const binding = shellWord((group ?? name).toLowerCase().replaceAll(/[^a-z0-9.-]+/g, '-'));
-  const isNear = /^https:\/\/(127\.|localhost|\[::1\])/.test(server);
+  const isLoopback = /^https:\/\/(127\.|localhost|\[::1\])/.test(server);
   return [
-    `Wrote ${shownPath(file)} for ${name}${groups.length > 0 ? ` (${groups.join(', ')})` : ''}, valid until ${until.slice(0, 10)}.`,
+    `Wrote ${displayPath(file)} for ${name}${groups.length > 0 ? ` (${groups.join(', ')})` : ''}, valid until ${until.slice(0, 10)}.`,
     'It contains the private key: treat it like a password.',
-    ...(isNear
+    ...(isLoopback
       ? [`It points to ${server}, which works only on this machine; use --server URL to set another address.`]
       : []),
     '',

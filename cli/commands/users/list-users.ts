@@ -1,13 +1,13 @@
 /** `troupe user list`: lists users with their groups and certificate expiry. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
-import { readPeople } from './people-record.js';
-import { userLine } from './user-line.js';
+import { readUsers } from './user-records.js';
+import { userCommand } from './user-command.js';
 
 export async function listUsers(options: ConnectOptions & { readonly output?: string }): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    const people = [...(await readPeople(client)).values()]
+    const people = [...(await readUsers(client)).values()]
       .flatMap(({ name, groups, until }) => (until === undefined ? [] : [{ name, groups, until }]))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const lines =
@@ -26,7 +26,7 @@ interface Listed {
 
 function linesOf(people: readonly Listed[], nowMs: number, place: ConnectOptions): string[] {
   if (people.length === 0)
-    return [`No users besides the administrator. Add one with: ${userLine(['add', 'jane'], place)}`];
+    return [`No users besides the administrator. Add one with: ${userCommand(['add', 'jane'], place)}`];
   const rows = people.map(({ name, groups, until }) => {
     const hasEnded = Date.parse(until) <= nowMs;
     return [name, groups.join(',') || '<none>', `${until.slice(0, 10)}${hasEnded ? ' (expired)' : ''}`];

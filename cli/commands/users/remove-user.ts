@@ -4,8 +4,8 @@
 import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
 import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
-import { clusterTimeMs, readPeople, writePerson } from './people-record.js';
-import { userLine } from './user-line.js';
+import { clusterTimeMs, readUsers, writeUser } from './user-records.js';
+import { userCommand } from './user-command.js';
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 const TRIES = 5;
@@ -22,12 +22,12 @@ interface Binding extends ApiObject {
 export async function removeUser(name: string, options: ConnectOptions & { readonly force?: boolean }): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    const known = (await readPeople(client)).get(registeredUserKey(name));
-    if (known?.until === undefined && !options.force) throw new Error(whyUnknown(name, known, options));
+    const known = (await readUsers(client)).get(registeredUserKey(name));
+    if (known?.until === undefined && !options.force) throw new Error(describeUnknownUser(name, known, options));
     const nowMs = Math.max(await clusterTimeMs(client), Date.parse(known?.since ?? '') || 0);
     // Certificate times are in whole seconds. Round up, so that one issued in this second is revoked too.
     const refusedBefore = new Date((Math.floor(nowMs / 1000) + 1) * 1000).toISOString();
-    await writePerson(client, { name, groups: known?.groups ?? [], refusedBefore }, nowMs);
+    await writeUser(client, { name, groups: known?.groups ?? [], refusedBefore }, nowMs);
     process.stdout.write(`Revoked the certificates of ${name}.\n`);
     for (const line of await removeBindings(client, name)) process.stdout.write(`${line}\n`);
   } finally {
@@ -35,16 +35,16 @@ export async function removeUser(name: string, options: ConnectOptions & { reado
   }
 }
 
-function whyUnknown(name: string, known: RegisteredUser | undefined, place: ConnectOptions): string {
+function describeUnknownUser(name: string, known: RegisteredUser | undefined, place: ConnectOptions): string {
   const why = known ? `user ${name} was already removed` : `user ${name} not found`;
-  return `${why}; ${userLine(['list'], place)} lists all users. To revoke a certificate that was issued another way, add --force`;
+  return `${why}; ${userCommand(['list'], place)} lists all users. To revoke a certificate that was issued another way, add --force`;
 }
 
 const isOf = (name: string) => (subject: Subject) => subject.kind === 'User' && subject.name === name;
 
 /** Returns one line of output per binding. A binding that has other subjects is kept for them. */
 async function removeBindings(client: ClusterClient, name: string): Promise<string[]> {
-  const said: string[] = [];
+  const lines: string[] = [];
   for (const resource of ['rolebindings', 'clusterrolebindings']) {
     const { items } = await client.get<{ items: readonly Binding[] }>(`${RBAC}/${resource}`);
     for (const binding of items.filter(({ subjects = [] }) => subjects.some(isOf(name)))) {
@@ -52,10 +52,10 @@ async function removeBindings(client: ClusterClient, name: string): Promise<stri
       const place = `${RBAC}/${namespace ? `namespaces/${namespace}/` : ''}${resource}/${title}`;
       const isGone = await unbind(client, place, name);
       const where = namespace ? ` in namespace ${namespace}` : '';
-      said.push(`${resource.slice(0, -1)} ${title}${where} ${isGone ? 'deleted' : 'kept for its other subjects'}.`);
+      lines.push(`${resource.slice(0, -1)} ${title}${where} ${isGone ? 'deleted' : 'kept for its other subjects'}.`);
     }
   }
-  return said;
+  return lines;
 }
 
 /** Removes the user from a binding, retrying on conflict. Returns true if the binding no longer exists. */

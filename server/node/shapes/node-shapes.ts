@@ -54,15 +54,15 @@ const limits = { shapesMax: 100, nodesMax: 10_000, zonesMax: 100, delayMsMax: 60
 const textFields = ['name', 'zones', 'labels', 'taints'];
 
 /** Throws a one-line ShapesError for the first problem. */
-export function nodeShapesOf(text: Uint8Array | string): NodeShapes {
-  const file = mapping(parsed(text), 'the file', ['seed', 'shapes']);
+export function parseNodeShapes(text: Uint8Array | string): NodeShapes {
+  const file = mapping(parseYaml(text), 'the file', ['seed', 'shapes']);
   const given = list(file['shapes'], 'shapes');
   if (given.length === 0) throw new ShapesError('shapes must have at least one item');
   if (given.length > limits.shapesMax) throw new ShapesError(`shapes must have at most ${limits.shapesMax} items`);
   const shapes = given.map((shape, i) => shapeOf(shape, `shapes[${i}]`));
   const twice = shapes.find(({ name }, i) => shapes.findIndex((other) => other.name === name) < i);
   if (twice) throw new ShapesError(`shapes has a duplicate name: ${twice.name}`);
-  return { seed: whole(file['seed'] ?? 0, 'seed', Number.MAX_SAFE_INTEGER), shapes };
+  return { seed: integer(file['seed'] ?? 0, 'seed', Number.MAX_SAFE_INTEGER), shapes };
 }
 
 function shapeOf(value: unknown, at: string): NodeShape {
@@ -71,7 +71,7 @@ function shapeOf(value: unknown, at: string): NodeShape {
     throw new ShapesError(`${at} must not have both count and weight`);
   return {
     name: labelText(shape['name'], `${at}.name`),
-    count: shape['count'] === undefined ? undefined : whole(shape['count'], `${at}.count`, limits.nodesMax),
+    count: shape['count'] === undefined ? undefined : integer(shape['count'], `${at}.count`, limits.nodesMax),
     weight: number(shape['weight'] ?? 1, `${at}.weight`, 1_000_000),
     capacity: capacityOf(shape, at),
     zones: list(shape['zones'], `${at}.zones`, limits.zonesMax).map((zone, i) => labelText(zone, `${at}.zones[${i}]`)),
@@ -168,7 +168,7 @@ function number(value: unknown, path: string, most: number): number {
   return value;
 }
 
-function whole(value: unknown, path: string, most: number): number {
+function integer(value: unknown, path: string, most: number): number {
   if (!Number.isInteger(value)) throw new ShapesError(`${path} must be an integer`);
   return number(value, path, most);
 }
@@ -193,7 +193,7 @@ function mustBe(path: string, messages: readonly string[]): void {
   if (messages.length > 0) throw new ShapesError(`${path}: ${messages.join('; ')}`);
 }
 
-function parsed(text: Uint8Array | string): unknown {
+function parseYaml(text: Uint8Array | string): unknown {
   return within('invalid YAML', () => readSettings(text, textFields));
 }
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { SimulatedShape } from '../../../node-agent/node/simulated-fleet.js';
 import { milliOf, valueOf } from '../../../schemas/meta/quantity.js';
 import { SeededRandom } from '../../process/seeded-random.js';
-import { type NodeShape, type NodeShapes, nodeShapesOf } from './node-shapes.js';
+import { type NodeShape, type NodeShapes, parseNodeShapes } from './node-shapes.js';
 import { ShapesError } from './shapes-error.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
@@ -11,16 +11,16 @@ const SHAPE = 'node.troupe.dev/shape';
 const NODES_MAX = 10_000;
 
 /** Reads the shapes from a file. Throws a one-line ShapesError that names the file. */
-export function shapedNodesOf(file: string, nodes: number | undefined): readonly SimulatedShape[] {
+export function loadShapedNodes(file: string, nodes: number | undefined): readonly SimulatedShape[] {
   try {
-    return shapedNodes(nodeShapesOf(readFileSync(file)), nodes);
+    return assignShapes(parseNodeShapes(readFileSync(file)), nodes);
   } catch (error) {
     throw new ShapesError(`${file}: ${(error as Error).message}`);
   }
 }
 
 /** Returns one shape per node, interleaved as evenly as possible. `nodes` may be omitted if every shape has a count. */
-export function shapedNodes({ seed, shapes }: NodeShapes, nodes: number | undefined): readonly SimulatedShape[] {
+export function assignShapes({ seed, shapes }: NodeShapes, nodes: number | undefined): readonly SimulatedShape[] {
   const counts = countsOf(shapes, nodes);
   const total = counts.reduce((sum, count) => sum + count, 0);
   const given = shapes.map(() => 0);

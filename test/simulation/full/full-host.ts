@@ -53,7 +53,7 @@ export class FullHost {
     startClusterHost(new JudgedWiring(ports, sharing, this.world), sharing, {
       caCertificatePem: CA,
       tokens,
-      authority,
+      csrSigner: authority,
       frontProxy,
     }).then(
       (host) => {

@@ -3,7 +3,7 @@ import { SimulatedNetwork } from '../../../node-agent/containers/simulated-netwo
 import { controllerType, slotsOf } from '../../../runtime/snapshots/slots.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
 import { storedKinds } from '../../../schemas/kind-registry.js';
-import { actorTypes } from '../../../server/wiring/cluster-parts.js';
+import { actorTypes } from '../../../server/wiring/cluster-actors.js';
 import type { Phase } from '../hosts/host-faults.js';
 import { StoreServer } from '../hosts/store-server.js';
 import { FaultyBus } from '../world/faulty-bus.js';

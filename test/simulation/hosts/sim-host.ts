@@ -1,5 +1,5 @@
 /** One host, whose process may die, freeze and come again: resource actors of two types, an interleaving actor and a controller, as a role puts them together. */
-import { type Hosted, takePart } from '../../../server/cluster/cluster-host.js';
+import { type HostWorkloads, joinCluster } from '../../../server/cluster/cluster-host.js';
 import { hostSharing } from '../../../server/cluster/sharing.js';
 import { Wiring } from '../../../server/wiring/wiring.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
@@ -65,7 +65,7 @@ export class SimHost {
     const wiring = new Wiring(ports, sharing);
     this.#replaceParts(wiring);
     this.world.trace.add(`${life.name} begins`);
-    void takePart(wiring, sharing.membership, this.#hosted(wiring, life)).then((running) => {
+    void joinCluster(wiring, sharing.membership, this.#hosted(wiring, life)).then((running) => {
       if (this.#life === life) this.running = running;
     });
   }
@@ -84,7 +84,7 @@ export class SimHost {
   }
 
   /** One actor and one controller. */
-  #hosted(wiring: Wiring, life: Life): Hosted {
+  #hosted(wiring: Wiring, life: Life): HostWorkloads {
     const { random } = wiring.ports;
     const mirror = () =>
       new MirrorController(life.name, this.world, this.audit, wiring.get(TypeCaches), () => random.next());

@@ -3,7 +3,7 @@ import test from 'ava';
 import { Argument, Command } from 'commander';
 import { bashScript } from '../../../cli/commands/completion/bash-script.js';
 import { fishScript } from '../../../cli/commands/completion/fish-script.js';
-import { allPlaces } from '../../../cli/commands/completion/main.js';
+import { allCompletionContexts } from '../../../cli/commands/completion/main.js';
 import { zshScript } from '../../../cli/commands/completion/zsh-script.js';
 
 function aProgram(): Command {
@@ -20,7 +20,7 @@ function aProgram(): Command {
   return program;
 }
 
-const places = allPlaces(aProgram());
+const places = allCompletionContexts(aProgram());
 
 /** What bash offers for the last word. */
 function offered(...words: string[]): string[] {

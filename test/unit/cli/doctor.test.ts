@@ -11,7 +11,7 @@ import {
   type Namespace,
   defaultAccountFindings,
   podSecurityFindings,
-} from '../../../cli/commands/doctor/rights.js';
+} from '../../../cli/commands/doctor/permissions.js';
 import { serverFindings } from '../../../cli/commands/doctor/servers.js';
 
 const all = ['*'];

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { changesBetween, nearestWord } from '../../../cli/commands/completion/nearest-word.js';
-import { whyUnknown } from '../../../cli/commands/completion/unknown-command.js';
+import { editDistance, nearestWord } from '../../../cli/commands/completion/nearest-word.js';
+import { describeUnknownCommand } from '../../../cli/commands/completion/unknown-command.js';
 
 const commands = ['up', 'down', 'status', 'completion', 'host', 'gateway', 'explain-placement'];
 
@@ -14,7 +14,7 @@ test('a swap of two letters is one change, as is a letter too many, too few or a
     ['', 'up', 2],
     ['down', 'up', 4],
   ] as const)
-    t.is(changesBetween(from, to), changes, `${from} → ${to}`);
+    t.is(editDistance(from, to), changes, `${from} → ${to}`);
 });
 
 test('the nearest command is found, and none for a word that is like none of them', (t) => {
@@ -26,18 +26,21 @@ test('the nearest command is found, and none for a word that is like none of the
 });
 
 test('an unknown command is one line that says what may have been meant', (t) => {
-  t.regex(whyUnknown('stauts', commands), /^unknown command "stauts"; did you mean .*status\?$/);
-  t.regex(whyUnknown('stop', commands), /did you mean .*down\?$/);
-  t.regex(whyUnknown('constructor', commands), /--help lists all commands$/);
-  t.regex(whyUnknown('frobnicate', commands), /^unknown command "frobnicate"; .*--help lists all commands$/);
-  t.regex(whyUnknown('get', commands), /^get is a command of the built-in client: .* get …$/);
-  t.regex(whyUnknown('top', commands, 'pods'), /^top is a kubectl command; .* https:/);
-  t.regex(whyUnknown('delete', commands, 'cluster'), /^to delete a cluster, run .*down .*--purge$/);
-  t.regex(whyUnknown('delete', commands, 'pod'), /^delete is a command of the built-in client/);
-  t.regex(whyUnknown('get', commands, 'clusters'), /^to list clusters, run .*status$/);
+  t.regex(describeUnknownCommand('stauts', commands), /^unknown command "stauts"; did you mean .*status\?$/);
+  t.regex(describeUnknownCommand('stop', commands), /did you mean .*down\?$/);
+  t.regex(describeUnknownCommand('constructor', commands), /--help lists all commands$/);
+  t.regex(
+    describeUnknownCommand('frobnicate', commands),
+    /^unknown command "frobnicate"; .*--help lists all commands$/,
+  );
+  t.regex(describeUnknownCommand('get', commands), /^get is a command of the built-in client: .* get …$/);
+  t.regex(describeUnknownCommand('top', commands, 'pods'), /^top is a kubectl command; .* https:/);
+  t.regex(describeUnknownCommand('delete', commands, 'cluster'), /^to delete a cluster, run .*down .*--purge$/);
+  t.regex(describeUnknownCommand('delete', commands, 'pod'), /^delete is a command of the built-in client/);
+  t.regex(describeUnknownCommand('get', commands, 'clusters'), /^to list clusters, run .*status$/);
   for (const [word, next] of [['kubeconfig'], ['get', 'kubeconfig']] as const)
-    t.regex(whyUnknown(word, commands, next), /^the kubeconfig is admin\.kubeconfig in the data directory/);
-  t.regex(whyUnknown('load', commands, 'docker-image'), /^images do not need to be loaded/);
-  t.regex(whyUnknown('bench', commands), /^bench is a development command and requires a source checkout/);
-  t.notRegex(whyUnknown('a\nb'.repeat(1_000), commands), /\n/);
+    t.regex(describeUnknownCommand(word, commands, next), /^the kubeconfig is admin\.kubeconfig in the data directory/);
+  t.regex(describeUnknownCommand('load', commands, 'docker-image'), /^images do not need to be loaded/);
+  t.regex(describeUnknownCommand('bench', commands), /^bench is a development command and requires a source checkout/);
+  t.notRegex(describeUnknownCommand('a\nb'.repeat(1_000), commands), /\n/);
 });

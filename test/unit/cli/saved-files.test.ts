@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { schedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
 import { planOf } from '../../../cli/commands/chaos/plan.js';
-import { nodeShapesOf } from '../../../server/node/shapes/node-shapes.js';
+import { parseNodeShapes } from '../../../server/node/shapes/node-shapes.js';
 import { builtInType } from '../../../schemas/encoding/body-type.js';
 import { decodeObject } from '../../../schemas/encoding/decode-object.js';
 import { formatOf } from '../../../schemas/encoding/media-types.js';
@@ -37,7 +37,7 @@ const yaml = (bytes: Uint8Array) => {
 const readers: Readonly<Record<string, readonly [text: string, read: (bytes: Uint8Array) => unknown]>> = {
   'a manifest': [configMap, readDocuments],
   'a request body': [configMap, yaml],
-  'a file of node shapes': [example('node-shapes.yaml'), nodeShapesOf],
+  'a file of node shapes': [example('node-shapes.yaml'), parseNodeShapes],
   'a chaos plan': [example('chaos.yaml'), planOf],
   'a scheduler configuration': [example('scheduler.yaml'), (bytes) => schedulerConfiguration(readSettings(bytes))],
 };

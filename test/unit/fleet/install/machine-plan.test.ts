@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { enginePrograms } from '../../../../server/node/docker-engine.js';
+import { engineExecutables } from '../../../../server/node/docker-engine.js';
 import { missingPackages } from '../../../../fleet/install/machine-plan.js';
 import { root } from '../../../harness/source-rules.js';
 
@@ -32,5 +32,5 @@ test('a machine that is no Debian needs neither busybox nor ipvsadm', (t) => {
 
 test('the installer for machines without a network looks for the same programs', (t) => {
   const [, pairs] = /^engine='(.*)'$/m.exec(readFileSync(path.join(root, 'deploy', 'offline.sh'), 'utf8'))!;
-  t.deepEqual(Object.fromEntries(pairs!.split(' ').map((pair) => pair.split(':'))), enginePrograms);
+  t.deepEqual(Object.fromEntries(pairs!.split(' ').map((pair) => pair.split(':'))), engineExecutables);
 });

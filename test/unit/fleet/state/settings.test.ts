@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { webhookConnection } from '../../../../server/webhooks/webhook-connection.js';
+import { readWebhookConnection } from '../../../../server/webhooks/webhook-connection.js';
 import { settingCatalog } from '../../../../fleet/settings/setting-flags.js';
 import { checkSettings } from '../../../../fleet/settings/check-settings.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
@@ -68,7 +68,7 @@ test('stored settings need none of the files that were named, directly or by oth
       plugins,
     }),
   });
-  const expected = webhookConnection(path.join(source, 'hook'));
+  const expected = readWebhookConnection(path.join(source, 'hook'));
   const settings = embedFiles({
     '--enable-admission-plugins': ['ImagePolicyWebhook'],
     '--admission-control-config-file': [path.join(source, 'admission.yaml')],
@@ -82,8 +82,8 @@ test('stored settings need none of the files that were named, directly or by oth
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(own, name), text);
   const [, admission = '', hook = ''] = args.map((arg) => arg.split('=')[1]);
   const read = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
-  t.deepEqual(webhookConnection(read(read(admission).plugins[0].path).imagePolicy.kubeConfigFile), expected);
-  t.deepEqual(webhookConnection(hook), expected);
+  t.deepEqual(readWebhookConnection(read(read(admission).plugins[0].path).imagePolicy.kubeConfigFile), expected);
+  t.deepEqual(readWebhookConnection(hook), expected);
 });
 
 test('settings with which a process would not start are refused, and the message names the file as typed', async (t) => {

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { tokensOf } from '../../../../server/cluster/authority.js';
+import { openServiceAccountTokens } from '../../../../server/cluster/cluster-certificates.js';
 import { processPorts } from '../../../../server/process/process-ports.js';
 import { Progress } from '../../../../server/process/progress.js';
 import type { TokenRules } from '../../../../gateway/access/token-rules.js';
@@ -14,7 +14,12 @@ const CORE = '/api/v1/namespaces/default';
 /** With the accounts `default` and `ci`, and pods `x` of `default` and `mine` of `ci`. */
 async function started(rules?: TokenRules) {
   const { controlPlane, store } = await startStage();
-  const tokens = await tokensOf(store, controlPlane.wiring, processPorts(silentLogger, new Progress()), rules);
+  const tokens = await openServiceAccountTokens(
+    store,
+    controlPlane.wiring,
+    processPorts(silentLogger, new Progress()),
+    rules,
+  );
   const core = new GatewayCore({ ...gatewayOptions(controlPlane), tokens, tokenVerifier: tokens });
   const ask = askerOf(core);
   /** Answers its uid. */

@@ -3,7 +3,7 @@ import { NoResponderError } from '../../../../bus/bus.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import type { Actor, ActorContext } from '../../../../runtime/actor/actor.js';
 import { ResourceActor } from '../../../../actors/resources/resource-actor.js';
-import { takePart } from '../../../../server/cluster/cluster-host.js';
+import { joinCluster } from '../../../../server/cluster/cluster-host.js';
 import { hostSharing } from '../../../../server/cluster/sharing.js';
 import { Wiring } from '../../../../server/wiring/wiring.js';
 import { BusDirectory } from '../../../../runtime/actor/bus-directory.js';
@@ -82,7 +82,7 @@ function aCluster() {
       repeated: (_method, { revision }) => revision,
     });
     const tick = { name: 'tick', concurrency: 1, start: async () => {}, reconcile: async () => done };
-    const running = await takePart(wiring, sharing.membership, {
+    const running = await joinCluster(wiring, sharing.membership, {
       actors: [{ type: 'echo', resident: ['main'], create: (context) => new Echo(context) }],
       controllers: [new ControllerShard(() => [tick])],
     });

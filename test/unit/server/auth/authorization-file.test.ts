@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { authorizersOf } from '../../../../server/auth/authorization-file.js';
+import { loadAuthorizationConfig } from '../../../../server/auth/authorization-file.js';
 import type { Authorizer } from '../../../../gateway/access/authorizer.js';
 import type { Logger } from '../../../../runtime/process/logger.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -26,7 +26,10 @@ test('the file is read anew, and can not take away what decided at the start', a
   const said: unknown[] = [];
   const logger: Logger = { ...silentLogger, error: (facts: object) => void said.push(facts) };
   write('RBAC');
-  const authorizer = (await authorizersOf(file, { clock, logger, ends: [] }))(saying('a role'), saying('a node'));
+  const authorizer = (await loadAuthorizationConfig(file, { clock, logger, cleanups: [] }))(
+    saying('a role'),
+    saying('a node'),
+  );
   const user = { name: 'jane', groups: [] };
   const place = { subresource: undefined, namespace: undefined, name: undefined };
   const reason = async () => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import type { AccessFlags } from '../../../../server/auth/access-options.js';
-import { headerProxies } from '../../../../server/auth/header-proxies.js';
+import { loadTrustedProxies } from '../../../../server/auth/header-proxies.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { tlsFiles } from '../../../harness/tls-files.js';
@@ -14,8 +14,8 @@ test('the flags say which authority and which headers, and a file of no use is r
   const [file, empty] = [path.join(folder, 'ca.crt'), path.join(folder, 'empty.crt')];
   writeFileSync(file, `# ours\n${(await tlsFiles()).caPem}`);
   writeFileSync(empty, 'nothing');
-  const life = { clock: new ManualClock(), logger: silentLogger, ends: [] };
-  const open = (name: string, flags: AccessFlags = {}) => headerProxies(name, flags, life);
+  const life = { clock: new ManualClock(), logger: silentLogger, cleanups: [] };
+  const open = (name: string, flags: AccessFlags = {}) => loadTrustedProxies(name, flags, life);
 
   const proxies = await open(file, { requestheaderAllowedNames: 'login, sso', requestheaderUsernameHeaders: 'X-User' });
   t.deepEqual(

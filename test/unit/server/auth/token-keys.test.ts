@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { tokenRules } from '../../../../server/auth/token-keys.js';
+import { parseTokenRules } from '../../../../server/auth/token-keys.js';
 
 test('keys come from files of any kind, and what is of no use is refused with its flag', (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-keys-'));
@@ -16,7 +16,7 @@ test('keys come from files of any kind, and what is of no use is refused with it
   const secret = file('sa.key', privateKey.export({ type: 'sec1', format: 'pem' }) as string);
   const open = publicKey.export({ type: 'spki', format: 'pem' }) as string;
   const known = file('sa.pub', `${open}\n${open}`);
-  const rules = tokenRules({ serviceAccountSigningKeyFile: secret, serviceAccountKeyFile: [known, secret] });
+  const rules = parseTokenRules({ serviceAccountSigningKeyFile: secret, serviceAccountKeyFile: [known, secret] });
   t.is(rules.signer?.type, 'private');
   t.deepEqual(
     rules.verifiers?.map(({ type }) => type),
@@ -29,15 +29,15 @@ test('keys come from files of any kind, and what is of no use is refused with it
     [file('empty', 'x'), 'no PEM-encoded key found'],
     [file('ed25519', weak), 'cannot sign tokens with a key of type ed25519: use RSA, or EC with P-256, P-384 or P-521'],
   ] as const)
-    t.throws(() => tokenRules({ serviceAccountSigningKeyFile: name }), { message: `${flag} ${name}: ${why}` });
-  t.throws(() => tokenRules({ serviceAccountIssuer: ['https://x y'] }), {
-    message: '--service-account-issuer https://x y: it is no URL',
+    t.throws(() => parseTokenRules({ serviceAccountSigningKeyFile: name }), { message: `${flag} ${name}: ${why}` });
+  t.throws(() => parseTokenRules({ serviceAccountIssuer: ['https://x y'] }), {
+    message: '--service-account-issuer https://x y: not a valid URL',
   });
-  t.is(tokenRules({ serviceAccountMaxTokenExpiration: '24h' }).secondsMax, 86_400);
-  t.throws(() => tokenRules({ serviceAccountMaxTokenExpiration: '5m' }), {
+  t.is(parseTokenRules({ serviceAccountMaxTokenExpiration: '24h' }).secondsMax, 86_400);
+  t.throws(() => parseTokenRules({ serviceAccountMaxTokenExpiration: '5m' }), {
     message: /between 1 hour and 2\^32 seconds/,
   });
-  t.throws(() => tokenRules({ serviceAccountJwksUri: 'http://a' }), {
-    message: '--service-account-jwks-uri http://a: it is no https URL',
+  t.throws(() => parseTokenRules({ serviceAccountJwksUri: 'http://a' }), {
+    message: '--service-account-jwks-uri http://a: not a valid https URL',
   });
 });

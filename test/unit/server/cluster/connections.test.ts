@@ -1,5 +1,5 @@
 import test from 'ava';
-import { untilThere } from '../../../../server/cluster/connections.js';
+import { retryUntilAvailable } from '../../../../server/cluster/connections.js';
 import {
   StoreAwayError,
   StoreUnusableError,
@@ -12,7 +12,7 @@ test('a start waits for a store that goes away meanwhile, and says so, but not f
   const said: string[] = [];
   const ports = { clock, progress: { say: (text: string) => said.push(text) } } as never;
   const troubles = [new StoreAwayError('it is away'), new UnknownOutcomeError('no answer'), undefined];
-  const opened = untilThere(ports, async () => {
+  const opened = retryUntilAvailable(ports, async () => {
     const trouble = troubles.shift();
     if (trouble) throw trouble;
     return 'open';
@@ -22,7 +22,7 @@ test('a start waits for a store that goes away meanwhile, and says so, but not f
   t.is(await opened, 'open');
   t.deepEqual(said, ['Waiting: it is away']);
   await t.throwsAsync(
-    untilThere(ports, () => Promise.reject(new StoreUnusableError('no Redis'))),
+    retryUntilAvailable(ports, () => Promise.reject(new StoreUnusableError('no Redis'))),
     { message: 'no Redis' },
   );
 });

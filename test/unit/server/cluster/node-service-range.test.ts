@@ -4,8 +4,8 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { nodeUpSubject } from '../../../../bus/subjects.js';
-import { nodeServiceRange, tellOfOtherRange } from '../../../../server/cluster/node-service-range.js';
-import { networkSwitch } from '../../../../server/node/machine-network.js';
+import { resolveServiceRange, warnIfServiceRangeChanged } from '../../../../server/cluster/node-service-range.js';
+import { resolveNetworkSwitch } from '../../../../server/node/machine-network.js';
 import { UpLink } from '../../../../node-agent/node/up-link.js';
 import { BadRequestError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
@@ -14,15 +14,15 @@ import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 function aNode(t: ExecutionContext) {
   const dataFolder = mkdtempSync(path.join(tmpdir(), 'troupe-node-range-'));
   t.teardown(() => rmSync(dataFolder, { recursive: true }));
-  networkSwitch(dataFolder, undefined, true);
+  resolveNetworkSwitch(dataFolder, undefined, true);
   const [bus, clock, said] = [new MemoryBus(), new ManualClock(), new Array<string>()];
   const link = new UpLink(bus, 'a', new SeededRandom(1));
   const parts = { clock, dataFolder, progress: { say: (line: string) => void said.push(line) } };
   return {
     ...parts,
     said,
-    start: () => nodeServiceRange(link, Promise.resolve(), parts),
-    compare: (own: string) => tellOfOtherRange(link, own, parts),
+    start: () => resolveServiceRange(link, Promise.resolve(), parts),
+    compare: (own: string) => warnIfServiceRangeChanged(link, own, parts),
     host: (answer: () => Promise<string>) => bus.serve(nodeUpSubject('a'), answer),
   };
 }

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { policiesAreOn } from '../../../../server/control-plane/policy-switch.js';
+import { resolvePolicyEnforcement } from '../../../../server/control-plane/policy-switch.js';
 
 function startCluster(stored: readonly string[]) {
   const records = new Map<string, Uint8Array>();
@@ -10,7 +10,7 @@ function startCluster(stored: readonly string[]) {
   const said: string[] = [];
   return async (asked?: 'on' | 'off') => {
     const progress = { say: (line: string) => void said.push(line) };
-    const areOn = await policiesAreOn({ store, asked, stored: async () => stored, progress });
+    const areOn = await resolvePolicyEnforcement({ store, requested: asked, stored: async () => stored, progress });
     return [areOn, said.splice(0).length];
   };
 }

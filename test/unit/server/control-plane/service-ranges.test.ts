@@ -1,5 +1,5 @@
 import test from 'ava';
-import { foundServiceRange } from '../../../../server/control-plane/service-ranges.js';
+import { ensureServiceRange } from '../../../../server/control-plane/service-ranges.js';
 
 function aStore(kept: Readonly<Record<string, string>>) {
   const records = new Map<string, Uint8Array>(Object.entries(kept).map(([name, text]) => [name, Buffer.from(text)]));
@@ -7,7 +7,7 @@ function aStore(kept: Readonly<Record<string, string>>) {
     getRecord: async (name: string) => records.get(name),
     keepRecord: async (name: string, bytes: Uint8Array) => records.get(name) ?? records.set(name, bytes).get(name)!,
   };
-  return (asked?: string) => foundServiceRange({ store, asked, progress: { say() {} } });
+  return (asked?: string) => ensureServiceRange({ store, requested: asked, progress: { say() {} } });
 }
 
 test('a cluster that an earlier version founded has the usual range, and no flag changes it', async (t) => {

@@ -16,7 +16,7 @@ import test, { type ExecutionContext } from 'ava';
 import { parse } from 'yaml';
 import { mergeKubeconfig, userFile } from '../../../../server/lifecycle/kubeconfig-merge.js';
 import { removeFromKubeconfig } from '../../../../server/lifecycle/kubeconfig-removal.js';
-import { nameOfFolder } from '../../../../server/auth/kubeconfig-file.js';
+import { clusterNameOf } from '../../../../server/auth/kubeconfig-file.js';
 import { kubeconfig } from '../../../../gateway/access/kubeconfig.js';
 
 interface Config {
@@ -144,7 +144,7 @@ test('a link stays a link, and what is no kubeconfig stays as it is', async (t) 
     writeFileSync(real, text);
     await t.throwsAsync(
       mergeKubeconfig(aCluster('troupe', 'a'), { HOME }),
-      { message: /^[^\n]*config (can't|is no)[^\n]*$/ },
+      { message: /^(failed to parse \S+config: [^\n]*|\S+config is not a valid kubeconfig)$/ },
       text,
     );
     t.is(readFileSync(real, 'utf8'), text);
@@ -161,7 +161,7 @@ test("KUBECONFIG's first file is the user's own, unless that is a cluster's", (t
 
 test('contexts are named after folders: the one of ./.troupe is troupe', (t) => {
   const names = ['/home/one/.troupe', '/tmp/hundred', '/srv/my cluster #2', '/srv/2026', '/', '/srv/...'];
-  t.deepEqual(names.map(nameOfFolder), ['troupe', 'hundred', 'my-cluster-2', '2026', 'troupe', 'troupe']);
+  t.deepEqual(names.map(clusterNameOf), ['troupe', 'hundred', 'my-cluster-2', '2026', 'troupe', 'troupe']);
   for (const name of ['2026', 'no', '1e3', 'a.b', 'über']) {
     const user = { certificatePem: 'c', keyPem: 'k' };
     const config = parse(kubeconfig({ name, caPem: 'a', server: 's', user }), { version: '1.1' }) as Config;

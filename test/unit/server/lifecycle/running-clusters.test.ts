@@ -3,17 +3,17 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { writeRunFile } from '../../../../server/process/run-file.js';
-import { dataOf, runningClusters } from '../../../../server/lifecycle/running-clusters.js';
+import { parseDataFlag, runningClusters } from '../../../../server/lifecycle/running-clusters.js';
 
 test('the data folder is read from a command line as `troupe up` reads it', (t) => {
   const line = (text: string) => ['/usr/bin/node', '--max-semi-space-size=16', ...text.split(' ')];
-  t.is(dataOf(line('/opt/troupe/build/bundle/main.js up')), './.troupe');
-  t.is(dataOf(line('/opt/troupe/build/bundle/main.js')), './.troupe');
-  t.is(dataOf(line('/opt/troupe/build/bundle/main.js --data /a')), '/a');
-  t.is(dataOf(line('build/cli/main.js up --data /a --nodes 3 --data=b')), 'b');
-  t.is(dataOf(line('/opt/troupe/build/bundle/main.js host --data /a')), undefined);
-  t.is(dataOf(line('/opt/other/main.js up --data /a')), undefined);
-  t.is(dataOf([]), undefined);
+  t.is(parseDataFlag(line('/opt/troupe/build/bundle/main.js up')), './.troupe');
+  t.is(parseDataFlag(line('/opt/troupe/build/bundle/main.js')), './.troupe');
+  t.is(parseDataFlag(line('/opt/troupe/build/bundle/main.js --data /a')), '/a');
+  t.is(parseDataFlag(line('build/cli/main.js up --data /a --nodes 3 --data=b')), 'b');
+  t.is(parseDataFlag(line('/opt/troupe/build/bundle/main.js host --data /a')), undefined);
+  t.is(parseDataFlag(line('/opt/other/main.js up --data /a')), undefined);
+  t.is(parseDataFlag([]), undefined);
 });
 
 test('a cluster is found by its process, as often as it is attached to, and others are passed over', (t) => {

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { ensureEngine, whyNotInstalled, whySilent } from '../../../../server/node/docker-engine.js';
+import { ensureEngine, installEngine, findEngineProblem } from '../../../../server/node/docker-engine.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { tlsFiles } from '../../../harness/tls-files.js';
 
@@ -26,14 +26,14 @@ test('an engine with TLS is asked with the certificates of its folder, and trust
   const certificates = mkdtempSync(path.join(tmpdir(), 'troupe-certificates-'));
   t.teardown(() => rmSync(certificates, { recursive: true }));
   t.regex(
-    (await whySilent({ ...address, certificates })) ?? '',
+    (await findEngineProblem({ ...address, certificates })) ?? '',
     /^no Docker Engine is reachable at tcp:.* \(.*certificate/,
   );
   writeFileSync(path.join(certificates, 'ca.pem'), admin.ca);
   writeFileSync(path.join(certificates, 'cert.pem'), admin.cert);
   writeFileSync(path.join(certificates, 'key.pem'), admin.key);
-  t.is(await whySilent({ ...address, certificates }), undefined);
-  t.regex((await whySilent(address)) ?? '', /^no Docker Engine is reachable/);
+  t.is(await findEngineProblem({ ...address, certificates }), undefined);
+  t.regex((await findEngineProblem(address)) ?? '', /^no Docker Engine is reachable/);
 });
 
 test('a server that is no engine, and a port where nobody listens, are told apart', async (t) => {
@@ -41,11 +41,11 @@ test('a server that is no engine, and a port where nobody listens, are told apar
     t,
     createPlainServer((_, response) => response.writeHead(404).end()),
   );
-  t.regex((await whySilent(other)) ?? '', /is not a Docker Engine$/);
+  t.regex((await findEngineProblem(other)) ?? '', /is not a Docker Engine$/);
   const gone = createPlainServer();
   const address = await listening(t, gone);
   gone.close();
-  t.is(await whySilent(address), `no Docker Engine is reachable at tcp://127.0.0.1:${address.port}`);
+  t.is(await findEngineProblem(address), `no Docker Engine is reachable at tcp://127.0.0.1:${address.port}`);
 });
 
 test('an engine that was named and is silent is neither installed nor started', async (t) => {
@@ -58,6 +58,6 @@ test('an engine that was named and is silent is neither installed nor started', 
 
 test('where nobody sits at a terminal, nothing is installed without --yes', async (t) => {
   const onDebian = { progress: new Progress(), has: (program: string) => program === 'apt-get' };
-  const why = await whyNotInstalled({ ...onDebian, assumeYes: false });
+  const why = await installEngine({ ...onDebian, assumeYes: false });
   t.is(why, "dockerd is not installed (pass --yes to install Debian's docker.io)");
 });

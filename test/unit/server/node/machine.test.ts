@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type MachineParts, machineName, startMachine } from '../../../../server/node/machine.js';
+import { type MachineDependencies, machineName, startMachine } from '../../../../server/node/machine.js';
 import type { Bus } from '../../../../bus/bus.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -11,7 +11,7 @@ import type { Node } from '../../../../schemas/meta/object.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-const partsOn = (bus: Bus, clock: ManualClock): MachineParts => ({
+const partsOn = (bus: Bus, clock: ManualClock): MachineDependencies => ({
   bus,
   clock,
   random: new SystemRandom(),

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { reservedIn, reservedOf } from '../../../../server/node/reserved-resources.js';
+import { parseSystemReserved, reservedOf } from '../../../../server/node/reserved-resources.js';
 import { allocatableOf } from '../../../../node-agent/node/node-status.js';
 import { thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
 
@@ -8,7 +8,7 @@ const Mi = 1024 ** 2;
 test('pods get what the machine has without what its thresholds keep free and what was asked for', (t) => {
   const thresholds = thresholdsIn('memory.available<100Mi,nodefs.available<100Mi,imagefs.available<15%');
   const whole = { memoryBytes: 1_000 * Mi, diskBytes: 1_000 * Mi };
-  const reserved = reservedOf(whole, thresholds, reservedIn('cpu=500m, memory=100Mi'));
+  const reserved = reservedOf(whole, thresholds, parseSystemReserved('cpu=500m, memory=100Mi'));
   const capacity = { cpu: '4', memory: '1000Mi', 'ephemeral-storage': '1000Mi', pods: '110' };
   t.deepEqual(allocatableOf(undefined, { capacity, reserved }), {
     cpu: '3500m',
@@ -20,7 +20,7 @@ test('pods get what the machine has without what its thresholds keep free and wh
 
 for (const text of ['memory', 'memory=', 'memory=lots', 'pods=3', 'cpu=-1', ''])
   test(`--system-reserved ${JSON.stringify(text)} is refused`, (t) => {
-    t.throws(() => reservedIn(text), {
+    t.throws(() => parseSystemReserved(text), {
       message: /^--system-reserved: invalid value .* with one of cpu, memory, ephemeral-storage/,
     });
   });

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import test from 'ava';
-import { commandLine, commandText, dataFlag, shellWord, shownPath } from '../../../../server/process/command-line.js';
+import { commandLine, commandText, dataFlag, shellWord, displayPath } from '../../../../server/process/command-line.js';
 
 test('commands are written as npm takes them, with -- before what is theirs', (t) => {
   t.is(commandLine('up'), 'npm start');
@@ -39,9 +39,9 @@ test('a path is relative below the folder of the shell, and whole elsewhere', (t
   const before = process.env['INIT_CWD'];
   t.teardown(() => (before === undefined ? delete process.env['INIT_CWD'] : (process.env['INIT_CWD'] = before)));
   process.env['INIT_CWD'] = process.cwd();
-  t.is(shownPath(path.resolve('.troupe/admin.kubeconfig')), '.troupe/admin.kubeconfig');
-  t.is(shownPath(path.resolve('-odd')), './-odd');
-  t.is(shownPath('/tmp/x'), '/tmp/x');
+  t.is(displayPath(path.resolve('.troupe/admin.kubeconfig')), '.troupe/admin.kubeconfig');
+  t.is(displayPath(path.resolve('-odd')), './-odd');
+  t.is(displayPath('/tmp/x'), '/tmp/x');
   process.env['INIT_CWD'] = path.join(process.cwd(), 'docs');
-  t.is(shownPath(path.resolve('.troupe')), path.resolve('.troupe'));
+  t.is(displayPath(path.resolve('.troupe')), path.resolve('.troupe'));
 });

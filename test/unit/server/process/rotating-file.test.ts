@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { oldFiles, oldName } from '../../../../server/process/old-files.js';
+import { expiredFiles, rotatedFileName } from '../../../../server/process/rotated-files.js';
 import { type FileLimits, RotatingFile } from '../../../../server/process/rotating-file.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
@@ -51,7 +51,7 @@ test('what could not be written is counted, and the file says so afterwards', as
   const { log, clock, file, lost } = await aLog(t, { bytesMax: 10 });
   await log.write('first..\n');
   // A folder with something in it stands where the full file is to go.
-  const inTheWay = oldName(file, clock.now());
+  const inTheWay = rotatedFileName(file, clock.now());
   mkdirSync(inTheWay);
   writeFileSync(path.join(inTheWay, 'x'), '');
   await Promise.all([log.write('second.\n'), log.write('third..\n')]);
@@ -63,9 +63,9 @@ test('what could not be written is counted, and the file says so afterwards', as
 
 test('of the full files, too many and too old ones go, and no others', (t) => {
   const now = Date.UTC(2026, 0, 10);
-  const at = (day: number) => path.basename(oldName('audit.log', Date.UTC(2026, 0, day)));
+  const at = (day: number) => path.basename(rotatedFileName('audit.log', Date.UTC(2026, 0, day)));
   const names = [at(1), at(5), at(9), 'audit.log', 'audit-notes.log', 'other-2026-01-01T00-00-00.000.log'];
-  t.deepEqual(oldFiles(names, '/var/log/audit.log', { oldFilesMax: 0, daysMax: 7 }, now), [at(1)]);
-  t.deepEqual(oldFiles(names, '/var/log/audit.log', { oldFilesMax: 1, daysMax: 0 }, now), [at(5), at(1)]);
-  t.deepEqual(oldFiles(names, '/var/log/audit.log', { oldFilesMax: 0, daysMax: 0 }, now), []);
+  t.deepEqual(expiredFiles(names, '/var/log/audit.log', { oldFilesMax: 0, daysMax: 7 }, now), [at(1)]);
+  t.deepEqual(expiredFiles(names, '/var/log/audit.log', { oldFilesMax: 1, daysMax: 0 }, now), [at(5), at(1)]);
+  t.deepEqual(expiredFiles(names, '/var/log/audit.log', { oldFilesMax: 0, daysMax: 0 }, now), []);
 });

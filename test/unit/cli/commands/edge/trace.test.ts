@@ -1,5 +1,5 @@
 import test from 'ava';
-import { edgeLines } from '../../../../../cli/commands/edge/edge-view.js';
+import { formatProxyStatus } from '../../../../../cli/commands/edge/status-view.js';
 import { traceUrl } from '../../../../../cli/commands/edge/trace.js';
 import type { IngressProxyStatus } from '../../../../../networking/proxy/ingress-proxy-status.js';
 import { aService, anIngress, edgeTable, theEnds } from '../../../../harness/edge-parts.js';
@@ -48,7 +48,7 @@ for (const [url, outcome, remedy] of cases)
   });
 
 test('one sees each rule once, who has a port, and a URL to open', (t) => {
-  const lines = edgeLines(told, Date.parse('2026-01-02T00:00:00Z'));
+  const lines = formatProxyStatus(told, Date.parse('2026-01-02T00:00:00Z'));
   t.deepEqual(lines, [
     'Node:         a, listening on 127.0.0.1:8080',
     'Last change:  2026-01-01T00:00:00Z',

@@ -1,6 +1,6 @@
 /** What a trace says of policies, against an independent reading of Kubernetes' documentation. A failure names its seed. */
 import test from 'ava';
-import { isLetPass, judgedPolicies } from '../../../../../cli/commands/network/policy-verdict.js';
+import { isAllowed, evaluatePolicies } from '../../../../../cli/commands/network/policy-verdict.js';
 import { picksOf } from '../../../../harness/any-fields.js';
 import { aPolicyCluster, anAttempt } from '../../../../model/policy-cluster.js';
 import { mayConnect } from '../../../../model/policy-model.js';
@@ -14,7 +14,7 @@ test('a trace lets pass what the documentation lets pass, in 1,000 clusters', (t
     for (const { from, to, target } of Array.from({ length: 10 }, () => anAttempt(below, cluster))) {
       if (from.address === to.address) continue;
       const connection = { from: sideAt(from.address), to: sideAt(to.address), ...target };
-      const passes = (['out', 'in'] as const).every((way) => isLetPass(judgedPolicies(cluster, way, connection)));
+      const passes = (['out', 'in'] as const).every((way) => isAllowed(evaluatePolicies(cluster, way, connection)));
       answers.add(passes);
       if (passes !== mayConnect(cluster, from, to, target)) wrong.push(`seed ${seed}: ${JSON.stringify(connection)}`);
     }

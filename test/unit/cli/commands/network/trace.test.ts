@@ -46,7 +46,7 @@ const told = (one: Frontend | undefined, outcome: ProbedEndpoint['outcome'] = 'a
 const traced = (changes: object) =>
   traceConnection({
     client: aPod('client', '10.200.0.9', { labels: { app: 'client' } }),
-    asked: { name: 'web', namespace: 'shop' },
+    target: { name: 'web', namespace: 'shop' },
     service,
     elsewhere: [],
     slices: [slice],
@@ -96,7 +96,7 @@ const cases: readonly Case[] = [
   },
   {
     title: 'a port that the Service has not',
-    changes: { asked: { name: 'web', namespace: 'shop', port: '81' } },
+    changes: { target: { name: 'web', namespace: 'shop', port: '81' } },
     outcome: 'refused',
     says: /no port 81/,
     remedy: /its ports: 80/,

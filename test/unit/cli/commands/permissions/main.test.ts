@@ -77,16 +77,16 @@ test('one folder serves several clusters, each in an account of its own, and all
   t.notRegex(read('nats.d/accounts.conf'), /allow: \[[^\]]*"prod\.chaos"/);
 });
 
-test('what is no name, no number and no member is refused before anything is written', (t) => {
+test('an invalid name, count or member is refused before anything is written', (t) => {
   const { out, make } = folder(t);
   const refused = (options: Partial<PermissionsOptions>, message: RegExp) => t.throws(() => make(options), { message });
-  refused({ nodes: 'a,b c' }, /--nodes "b c" is no name/);
-  refused({ nodes: '../../etc' }, /is no name/);
+  refused({ nodes: 'a,b c' }, /--nodes "b c" is not a valid name/);
+  refused({ nodes: '../../etc' }, /is not a valid name/);
   refused(
     { hosts: 'host-1:5' },
     /--hosts "host-1:5" is not a valid name: use lowercase letters, digits, dashes and dots$/,
   );
-  refused({ nodes: '20000' }, /at most 10000/);
+  refused({ nodes: '20000' }, /the maximum is 10000/);
   refused({ cluster: 'a.b' }, /--cluster "a\.b" is not a valid name/);
   refused({ remove: 'node.x' }, /--remove node\.x: no such member; the members are: operator\.admin/);
   t.deepEqual(readdirSync(out), []);

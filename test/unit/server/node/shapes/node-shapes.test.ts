@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { nodeShapesOf } from '../../../../../server/node/shapes/node-shapes.js';
-import { shapedNodes, shapedNodesOf } from '../../../../../server/node/shapes/shaped-nodes.js';
+import { parseNodeShapes } from '../../../../../server/node/shapes/node-shapes.js';
+import { assignShapes, loadShapedNodes } from '../../../../../server/node/shapes/shaped-nodes.js';
 import { root } from '../../../../harness/source-rules.js';
 
 const whole = `
@@ -26,11 +26,11 @@ shapes:
     failureRate: 0.25
 `;
 
-const shapeNames = (nodes: ReturnType<typeof shapedNodes>) =>
+const shapeNames = (nodes: ReturnType<typeof assignShapes>) =>
   nodes.map(({ node }) => node?.labels?.['node.troupe.dev/shape'] ?? '');
 
 test('a node gets the size, labels, taints and delays of its shape', (t) => {
-  const nodes = shapedNodes(nodeShapesOf(whole), 10);
+  const nodes = assignShapes(parseNodeShapes(whole), 10);
   const small = nodes.find(({ node }) => node?.labels?.['disk'] === 'ssd');
   t.deepEqual(small?.node, {
     capacity: { cpu: '500m', memory: '1Gi', pods: '20' },
@@ -50,7 +50,7 @@ test('a node gets the size, labels, taints and delays of its shape', (t) => {
 });
 
 test('counted shapes have their count, weights share the rest, and shapes are mixed', (t) => {
-  const names = shapeNames(shapedNodes(nodeShapesOf(whole), 10));
+  const names = shapeNames(assignShapes(parseNodeShapes(whole), 10));
   t.deepEqual(
     ['small', 'big', 'odd'].map((shape) => names.filter((name) => name === shape).length),
     [6, 2, 2],
@@ -59,12 +59,12 @@ test('counted shapes have their count, weights share the rest, and shapes are mi
 });
 
 test('what rounding leaves over is not lost', (t) => {
-  const thirds = nodeShapesOf('shapes: [{ name: a }, { name: b }, { name: c }]');
-  t.deepEqual(shapeNames(shapedNodes(thirds, 5)).sort(), ['a', 'a', 'b', 'b', 'c']);
+  const thirds = parseNodeShapes('shapes: [{ name: a }, { name: b }, { name: c }]');
+  t.deepEqual(shapeNames(assignShapes(thirds, 5)).sort(), ['a', 'a', 'b', 'b', 'c']);
 });
 
 test('zones are taken by turns', (t) => {
-  const nodes = shapedNodes(nodeShapesOf('shapes: [{ name: a, count: 5, zones: [x, y] }]'), undefined);
+  const nodes = assignShapes(parseNodeShapes('shapes: [{ name: a, count: 5, zones: [x, y] }]'), undefined);
   t.deepEqual(
     nodes.map(({ node }) => node?.labels?.['topology.kubernetes.io/zone']),
     ['x', 'y', 'x', 'y', 'x'],
@@ -72,15 +72,15 @@ test('zones are taken by turns', (t) => {
 });
 
 test('the same file makes each node draw the same, and nodes draw differently', (t) => {
-  const draws = () => shapedNodes(nodeShapesOf(whole), 10).map(({ machine }) => machine!.draw!());
+  const draws = () => assignShapes(parseNodeShapes(whole), 10).map(({ machine }) => machine!.draw!());
   t.deepEqual(draws(), draws());
   t.is(new Set(draws()).size, 10);
 });
 
 test('the example is a file of shapes', (t) => {
   const file = path.join(root, 'deploy', 'examples', 'node-shapes.yaml');
-  t.is(nodeShapesOf(readFileSync(file, 'utf8')).shapes.length, 3);
-  t.is(shapedNodesOf(file, 1_000).length, 1_000);
+  t.is(parseNodeShapes(readFileSync(file, 'utf8')).shapes.length, 3);
+  t.is(loadShapedNodes(file, 1_000).length, 1_000);
 });
 
 const refusals: readonly [string, RegExp][] = [
@@ -110,17 +110,17 @@ const refusals: readonly [string, RegExp][] = [
 
 for (const [text, message] of refusals)
   test(`a file is refused in one line that says why: ${text}`, (t) => {
-    const error = t.throws(() => nodeShapesOf(text), { name: 'ShapesError', message });
+    const error = t.throws(() => parseNodeShapes(text), { name: 'ShapesError', message });
     t.false(error.message.includes('\n'));
   });
 
 test('numbers that do not fit together are refused', (t) => {
-  const make = (text: string, nodes?: number) => () => shapedNodes(nodeShapesOf(text), nodes);
+  const make = (text: string, nodes?: number) => () => assignShapes(parseNodeShapes(text), nodes);
   t.throws(make('shapes: [{ name: a }]'), { message: /--nodes is required/ });
   t.throws(make('shapes: [{ name: a, count: 3 }]', 2), { message: "--nodes is 2, but the shapes' counts add up to 3" });
   t.throws(make('shapes: [{ name: a, count: 3 }]', 4), { message: "--nodes is 4, but the shapes' counts add up to 3" });
   t.throws(make('shapes: [{ name: a, count: 9000 }, { name: b, count: 9000 }]'), {
     message: /18000 nodes, but the total must be from 1 to 10000/,
   });
-  t.throws(() => shapedNodesOf('/nowhere.yaml', 1), { message: /^\/nowhere\.yaml: ENOENT/ });
+  t.throws(() => loadShapedNodes('/nowhere.yaml', 1), { message: /^\/nowhere\.yaml: ENOENT/ });
 });

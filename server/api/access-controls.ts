@@ -1,0 +1,42 @@
+/**
+ * Builds the optional access controls of an API server from its flags: audit logging, external authenticators and
+ * additional authorizers. The code of each is loaded only if it is configured.
+ */
+import type { Authorizer } from '../../gateway/access/authorizer.js';
+import type { TokenRules } from '../../gateway/access/token-rules.js';
+import type { TrustedProxies } from '../../gateway/access/trusted-proxies.js';
+import type { ProcessContext } from '../process/process-ports.js';
+import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import { type AccessFlags, hasTokenSources } from '../auth/access-options.js';
+import { loadPluginSelection } from '../admission/admission-flags.js';
+import { type Audit, loadAudit } from '../audit/audit-flags.js';
+import { loadTokenRules } from '../auth/token-flags.js';
+import type { TokenSources } from '../auth/token-sources.js';
+
+export interface AccessControls extends TokenSources, Audit {
+  /** Authenticating proxies that may identify users in request headers. */
+  readonly proxies?: TrustedProxies | undefined;
+  /** Builds the authorizer chain, given the built-in RBAC and Node authorizers. */
+  readonly authorizers?: ((roles: Authorizer, nodes: Authorizer) => Authorizer) | undefined;
+  readonly plugInChoice?: PlugInChoice | undefined;
+  readonly tokenRules?: TokenRules | undefined;
+}
+
+/** Throws an Error with one line per problem if a configuration file is invalid. */
+export async function loadAccessControls(flags: AccessFlags, life: ProcessContext): Promise<AccessControls> {
+  const { authorizationConfig, requestheaderClientCaFile } = flags;
+  return {
+    plugInChoice: await loadPluginSelection(flags),
+    tokenRules: await loadTokenRules(flags),
+    ...(await loadAudit(flags, life)),
+    ...(hasTokenSources(flags) ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, life) : {}),
+    proxies:
+      requestheaderClientCaFile === undefined
+        ? undefined
+        : await (await import('../auth/header-proxies.js')).loadTrustedProxies(requestheaderClientCaFile, flags, life),
+    authorizers:
+      authorizationConfig === undefined
+        ? undefined
+        : await (await import('../auth/authorization-file.js')).loadAuthorizationConfig(authorizationConfig, life),
+  };
+}

@@ -1,0 +1,17 @@
+/** The kubelet port, which Kubernetes tools expect on every node. A gateway in the node's process serves it. */
+import type { GatewayServer } from '../../gateway/gateway-server.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { listen } from './api-server.js';
+
+const kubeletPort = 10250;
+
+/** Opens a node's kubelet port at an address, or any free port if that is taken. Resolves with undefined on failure. */
+export type OpenKubeletPort = (node: string, address: string) => Promise<number | undefined>;
+
+export const createKubeletPortOpener =
+  (server: Pick<GatewayServer, 'serverOfNode'>, logger: Logger): OpenKubeletPort =>
+  (node, address) =>
+    listen(server.serverOfNode(node), address, [kubeletPort, 0]).catch((error: Error) => {
+      logger.warn({ node, address, error: error.message }, 'failed to open the kubelet port');
+      return undefined;
+    });

@@ -1,0 +1,29 @@
+/**
+ * Signs CertificateSigningRequests with the cluster's CA, and checks by RBAC who may get a kubelet certificate. The
+ * code for both is loaded on first use.
+ */
+import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
+import type { CertificateAndKey } from '../../gateway/access/certificate.js';
+import type { RbacAuthorizer } from '../../gateway/access/rbac/rbac-authorizer.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
+import { certificateSigningRequest } from '../../schemas/kinds/access/certificate-signing-request.js';
+import type { Wiring } from '../wiring/wiring.js';
+
+export function createCsrSigner(wiring: Wiring, ca: () => CertificateAndKey): CertificateAuthority {
+  const { clock, random } = wiring.ports;
+  let roles: RbacAuthorizer | undefined;
+  return {
+    async sign(request, usages, expirationSeconds) {
+      const { ClusterSigner } = await import('../../gateway/access/cluster-signer.js');
+      return new ClusterSigner(ca(), clock, random).sign(request, usages, expirationSeconds);
+    },
+    async mayBeKubelet(user, subresource) {
+      const { RbacAuthorizer } = await import('../../gateway/access/rbac/rbac-authorizer.js');
+      roles ??= new RbacAuthorizer();
+      await roles.follow(wiring.get(LiveViews));
+      const { group, plural: resource } = certificateSigningRequest;
+      const place = { version: '*', namespace: undefined, name: undefined };
+      return roles.authorize({ user, verb: 'create', group, resource, subresource, ...place }).allowed;
+    },
+  };
+}

@@ -1,0 +1,80 @@
+/**
+ * Removes a cluster's containers and networks from Docker, and helps to remove its pods' files, which may be owned by
+ * root.
+ */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { removeClusterFromDocker } from '../../node-agent/containers/docker-cleanup.js';
+import { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
+import { performRootTask, type RootWork } from '../../node-agent/root-work/root-tasks.js';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { resolveDockerAddress } from '../node/docker-address.js';
+import { knownClusterId } from '../node/cluster-id.js';
+import { displayPath } from '../process/command-line.js';
+import { findEngineProblem } from '../node/docker-engine.js';
+import { readPersistedMachine } from '../node/persisted-machine.js';
+import { removeLogLinks } from '../node/log-roots.js';
+import { uninstallIngressProxy } from '../node/machine-ingress-proxy.js';
+import { removeNetworkOf } from '../node/machine-network.js';
+import type { Progress } from '../process/progress.js';
+import { findRunningOriginal } from './twin-cluster.js';
+
+export class DockerCleanup {
+  private readonly clock = new SystemClock();
+  #root: ContainedRoot | undefined;
+
+  constructor(
+    private readonly dataFolder: string,
+    private readonly progress: Progress,
+  ) {}
+
+  /** Runs a file operation as root. Use it after `remove`. */
+  readonly asRoot: RootWork = (task) => (this.#root ? this.#root.run(task) : performRootTask(task));
+
+  /**
+   * Removes containers and networks, after terminating pods gracefully unless `kills` is set. If the engine is
+   * unreachable they are left in place; `mustAnswer` makes that an error, so that the caller does not go on to delete
+   * the ID that finds them.
+   */
+  async remove(mustAnswer: boolean, kills: boolean): Promise<void> {
+    const [clusterId, kept] = [knownClusterId(this.dataFolder), readPersistedMachine(this.dataFolder)];
+    // Agents of real nodes write agent.json. Older versions left no other record of the runtime.
+    const hadNone = kept && !kept.docker && !existsSync(path.join(this.dataFolder, 'agent.json'));
+    if (!clusterId || hadNone) return;
+    const twin = findRunningOriginal(this.dataFolder);
+    if (twin !== undefined)
+      return this.progress.say(
+        `Left the containers running: they belong to ${displayPath(twin)}, of which this directory is a copy.`,
+      );
+    const docker = kept?.docker ?? resolveDockerAddress();
+    const why = await findEngineProblem(docker);
+    if (why === undefined) return this.#removeFrom(docker, clusterId, kills);
+    if (kept && mustAnswer)
+      throw new Error(
+        `${why}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
+      );
+    this.progress.say(`Skipped removing containers: ${why}.`);
+  }
+
+  close(): void {
+    this.#root?.end();
+  }
+
+  async #removeFrom(docker: DockerAddress, clusterId: string, kills: boolean): Promise<void> {
+    const { clock, progress, asRoot } = this;
+    if (process.geteuid?.() !== 0) this.#root = new ContainedRoot({ docker, clusterId, clock });
+    if (!kills) {
+      const { terminatePods } = await import('./pod-shutdown.js');
+      await terminatePods({ docker, clusterId, clock, asRoot, progress, dataFolder: this.dataFolder });
+    }
+    const removed = await progress.step('Removing containers', () =>
+      removeClusterFromDocker({ docker, clusterId, clock, asRoot }),
+    );
+    await uninstallIngressProxy(this.dataFolder);
+    await removeNetworkOf(this.dataFolder, clusterId);
+    await removeLogLinks(docker, this.dataFolder, clock);
+    const counts = Object.entries(removed).filter(([, count]) => count > 0);
+    if (counts.length > 0) progress.say(`Removed ${counts.map(([what, count]) => `${count} ${what}`).join(', ')}.`);
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Which files in a data directory belong to its cluster. Other processes may keep their own directories inside it, such
+ * as a node agent's ./.troupe/node, and those must survive a purge.
+ */
+import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import { logsFolder, pulledImagesFile } from '../../node-agent/housekeeping/care-files.js';
+import { dnsFiles } from '../../node-agent/dns/dns-files.js';
+import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-folders.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
+import { displayPath } from '../process/command-line.js';
+import { machineFiles } from './persisted-machine.js';
+import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
+import { networkFile, policyCheckpointFile } from './machine-network.js';
+
+/**
+ * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
+ */
+const markerFiles = ['run.json', 'admin.kubeconfig', 'cluster-id'];
+const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsFolder, ...dnsFiles];
+const clusterFiles = [
+  ...markerFiles,
+  ...machineFiles,
+  networkFile,
+  policyCheckpointFile,
+  ingressProxyFile,
+  ingressProxyDirectory,
+  'store',
+  ...ofAgent,
+];
+
+export const isClusterFile = (name: string): boolean => clusterFiles.includes(name) || /\.(log|new|next)$/.test(name);
+
+/**
+ * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error
+ * that names it on failure.
+ */
+export function createDataDirectory(directory: string): boolean {
+  try {
+    if (makeFolder(directory, 0o700)) return true;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const isFile = code === 'EEXIST' || code === 'ENOTDIR';
+    const why = isFile
+      ? 'the path, or one of its parents, is a file'
+      : `${message}. Choose another directory with --data`;
+    throw new Error(`failed to create data directory ${displayPath(directory)}: ${why}`);
+  }
+  assertWritable(directory);
+  return false;
+}
+
+/** Throws if the current user cannot use the directory, for example because it was created with sudo. */
+export function assertWritable(directory: string): void {
+  try {
+    accessSync(directory, constants.R_OK | constants.W_OK | constants.X_OK);
+  } catch {
+    throw new Error(
+      `no write permission for data directory ${displayPath(directory)}: run as its owner, or choose another directory with --data`,
+    );
+  }
+}
+
+export function isDataDirectory(directory: string): boolean {
+  return readdirSync(directory).some((name) => markerFiles.includes(name));
+}
+
+/** Returns `namespace/name` of each PersistentVolumeClaim whose volume is a directory on this machine. */
+export function claimsWithVolumes(directory: string): readonly string[] {
+  const volumes = path.join(directory, claimedVolumes);
+  return existsSync(volumes) ? ownersOf(readdirSync(volumes)) : [];
+}
+
+/** Returns the names that belong to the cluster, with the marker files last. */
+export function deletionOrder(names: readonly string[]): readonly string[] {
+  return names.filter(isClusterFile).sort((a, b) => markerFiles.indexOf(a) - markerFiles.indexOf(b));
+}

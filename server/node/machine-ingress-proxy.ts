@@ -1,0 +1,107 @@
+/**
+ * Sets up this node's ingress proxy. Its flags and HAProxy's directory are persisted in `edge.json` in the data
+ * directory.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import path from 'node:path';
+import { LazyIngressProxy } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
+import type { LogDestination } from '../../node-agent/ingress-proxy/requests/request-log.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
+import { type IngressProxyFlags, pickIngressProxyFlags, proxySettingsOf } from '../flags/ingress-proxy-flags.js';
+import type { MachineDependencies } from './machine.js';
+import { machineAddress } from '../process/machine-address.js';
+
+interface PersistedIngressProxy {
+  /** The directory of HAProxy's files. */
+  readonly folder: string;
+  /** The value of `--edge-ports`. */
+  readonly ports?: string;
+  /** The values of the other flags. */
+  readonly flags?: Omit<IngressProxyFlags, 'edgePorts'>;
+}
+
+export const ingressProxyFile = 'edge.json';
+/** HAProxy's directory inside the data directory, for users who cannot write to /run. */
+export const ingressProxyDirectory = 'edge';
+
+const LOG_LIMITS = { bytesMax: 16 * 1024 * 1024, oldFilesMax: 3, daysMax: 0 };
+const LOOPBACK = '127.0.0.1';
+
+/** Flags that are not given keep their values from the last start. */
+export function openIngressProxy(
+  node: string,
+  { yes = false, ...options }: IngressProxyFlags & { readonly yes?: boolean },
+  deps: MachineDependencies,
+): LazyIngressProxy {
+  const { dataFolder, clusterId, clock, logger, edge: { host } = {} } = deps;
+  const persisted = readPersisted(dataFolder);
+  const { edgePorts, ...given } = pickIngressProxyFlags(options);
+  const flags = { ...persisted?.flags, ...given };
+  const [folder, ports] = [persisted?.folder ?? directoryOf(dataFolder, clusterId), edgePorts ?? persisted?.ports];
+  const next = { folder, ...(ports && { ports }), ...(Object.keys(flags).length > 0 && { flags }) };
+  if (JSON.stringify(next) !== JSON.stringify(persisted)) persist(dataFolder, next);
+  const [http, https] = ports?.split(',').map(Number) ?? [];
+  const own = machineAddress() ?? LOOPBACK;
+  const address = host === undefined ? own : isIP(host) ? host : LOOPBACK;
+  return new LazyIngressProxy(
+    {
+      node,
+      clock,
+      logger,
+      folder,
+      addresses: [address],
+      reachedAt: [isWildcardHost(address) ? own : address],
+      ports: http && https ? { 80: http, 443: https } : undefined,
+      settings: proxySettingsOf(flags),
+      requestLog: requestLogIn(dataFolder, clock),
+      program: async () => (await import('./ensure-haproxy.js')).ensureHaproxy(yes),
+      makeCertificate: async () =>
+        (await import('./ingress-proxy-certificate.js')).createDefaultCertificate(node, deps),
+    },
+    existsSync(folder),
+  );
+}
+
+/** Lines are dropped if the disk is full. */
+function requestLogIn(dataFolder: string, clock: Clock): LogDestination {
+  const file = path.join(dataFolder, 'edge-access.log');
+  return {
+    file,
+    async open() {
+      const { RotatingFile } = await import('../process/rotating-file.js');
+      const log = new RotatingFile(file, LOG_LIMITS, { clock, lossLine: () => '', lost: () => {} });
+      await log.open().catch(() => {}); // Each later write tries again.
+      return log;
+    },
+  };
+}
+
+/** HAProxy's files contain private keys, so they go on a tmpfs if possible. */
+const directoryOf = (dataFolder: string, clusterId: string): string =>
+  process.geteuid?.() === 0 && existsSync('/run')
+    ? `/run/troupe-edge-${clusterId}`
+    : path.resolve(dataFolder, ingressProxyDirectory);
+
+/** Stops HAProxy and removes its files. Idempotent. */
+export async function uninstallIngressProxy(dataFolder: string): Promise<void> {
+  const folder = readPersisted(dataFolder)?.folder;
+  if (folder === undefined || !existsSync(folder)) return;
+  const { removeIngressProxy } = await import('../../node-agent/ingress-proxy/remove-ingress-proxy.js');
+  await removeIngressProxy(folder);
+}
+
+function readPersisted(dataFolder: string): PersistedIngressProxy | undefined {
+  try {
+    return JSON.parse(readFileSync(path.join(dataFolder, ingressProxyFile), 'utf8')) as PersistedIngressProxy;
+  } catch {
+    return undefined;
+  }
+}
+
+function persist(dataFolder: string, persisted: PersistedIngressProxy): void {
+  const file = path.join(dataFolder, ingressProxyFile);
+  writeFileAtomicSync(file, `${JSON.stringify(persisted)}\n`, 0o644);
+}

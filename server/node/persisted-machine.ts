@@ -1,0 +1,74 @@
+/**
+ * `machine.json` in the data directory records the runtime and the API address, so that the next start needs no flags
+ * and `troupe down` can find the containers.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import type { AuthorizationMode } from '../auth/authorization.js';
+import type { MachineChoice } from './resolve-machine-options.js';
+import type { MachineOptions } from './machine.js';
+
+export interface PersistedMachine extends PersistedApi {
+  /** Absent if simulated nodes were only a fallback, so that a later start can switch to Docker. */
+  readonly runtime?: 'docker' | 'simulated';
+  readonly nodes?: number;
+  /** The nodes are defined by the saved copy of the shapes file. */
+  readonly isShaped?: boolean;
+  /** The engine that has, or last had, the cluster's containers. */
+  readonly docker?: DockerAddress;
+}
+
+/** The API settings of the last start. Absent for a standalone agent, and in clusters of older versions. */
+export interface PersistedApi {
+  readonly apiHost?: string;
+  readonly apiPort?: number;
+  /** Persisted so that omitting the flag cannot turn RBAC off. */
+  readonly authorizationMode?: AuthorizationMode | undefined;
+}
+
+/** The files that this module writes to the data directory. */
+export const machineFiles = ['machine.json', 'node-shapes.yaml'] as const;
+const [machineFile, shapesCopy] = machineFiles;
+
+export function readPersistedMachine(dataFolder: string): PersistedMachine | undefined {
+  try {
+    return JSON.parse(readFileSync(path.join(dataFolder, machineFile), 'utf8'));
+  } catch {
+    return undefined; // Older versions did not write this file.
+  }
+}
+
+/** Call this once the cluster is running, so that a failed start changes nothing. */
+export function persistMachine(dataFolder: string, machine: MachineOptions, api: PersistedApi = {}): void {
+  const file = path.join(dataFolder, machineFile);
+  const persisted: PersistedMachine = { ...toPersisted(machine, readPersistedMachine(dataFolder)), ...api };
+  writeFileAtomicSync(file, `${JSON.stringify(persisted)}\n`, 0o644);
+  const copy = path.join(dataFolder, shapesCopy);
+  if (machine.runtime === 'simulated' && machine.shapesFile && path.resolve(machine.shapesFile) !== copy)
+    writeFileAtomicSync(copy, readFileSync(machine.shapesFile), 0o644);
+}
+
+function toPersisted(machine: MachineOptions, before: PersistedMachine = {}): PersistedMachine {
+  if (machine.runtime === 'docker') return { runtime: 'docker', docker: machine.docker };
+  const { nodes, shapes, isStandIn } = machine;
+  const docker = before.docker && { docker: before.docker };
+  return isStandIn ? { ...docker } : { runtime: 'simulated', nodes, ...(shapes && { isShaped: true }), ...docker };
+}
+
+/**
+ * Fills in flags that were not given from the last start. `--nodes` without `--node-shapes` discards the saved shapes.
+ */
+export function withPersistedDefaults(
+  choice: MachineChoice,
+  persisted: PersistedMachine | undefined,
+  dataFolder: string,
+): MachineChoice {
+  if (!persisted?.runtime || choice.nodeShapes !== undefined) return choice;
+  const runtime = choice.runtime ?? ((choice.nodes ?? 1) > 1 ? 'simulated' : persisted.runtime);
+  if (runtime === 'docker' || persisted.runtime === 'docker' || choice.nodes !== undefined)
+    return { ...choice, runtime };
+  const shapes = persisted.isShaped && { nodeShapes: path.join(dataFolder, shapesCopy) };
+  return { ...choice, runtime, nodes: persisted.nodes, ...shapes };
+}

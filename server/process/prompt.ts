@@ -1,0 +1,13 @@
+/** Yes/no prompts on the terminal. */
+import { createInterface } from 'node:readline/promises';
+
+/** Whether stdin is a terminal, so that the user can be prompted. */
+export const isInteractive = (): boolean => Boolean(process.stdin.isTTY);
+
+/** An empty answer selects `byDefault`. */
+export async function confirm(question: string, byDefault: boolean): Promise<boolean> {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  const answer = await terminal.question(`${question} [${byDefault ? 'Y/n' : 'y/N'}] `);
+  terminal.close();
+  return answer.trim() === '' ? byDefault : /^\s*y(es)?\s*$/i.test(answer);
+}

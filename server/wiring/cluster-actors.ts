@@ -1,0 +1,51 @@
+/**
+ * The actors of a cluster, and the configuration that they and the controllers need. Embedded and multi-process
+ * clusters run the same ones.
+ */
+import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
+import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
+import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
+import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
+import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
+import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
+import type { ActorDefinition } from '../../runtime/actor/actor.js';
+import type { FrontProxy } from '../../runtime/aggregation/remote-servers.js';
+import { TypeCaches } from '../../runtime/views/type-caches.js';
+import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
+import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
+import type { Wiring } from './wiring.js';
+
+export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
+
+export interface ClusterFacts {
+  /** All trusted CA certificates. Read each time a controller is created. */
+  readonly caCertificatePem: string;
+  /** The seed from which node CIDRs are derived. Set if the CA has been rotated, so that the CIDRs do not change. */
+  readonly rangesSeed?: string | undefined;
+  readonly tokens: TokenIssuer & SecretTokens;
+  readonly csrSigner: CertificateAuthority;
+  readonly frontProxy: FrontProxy;
+  readonly scheduler?: SchedulerConfiguration | undefined;
+  /** The default CIDR is used if absent. */
+  readonly serviceRange?: string;
+  readonly podRanges?: PodRanges | undefined;
+  readonly balancerPool?: BalancerSetting | undefined;
+  readonly nodeGraceMs?: number | undefined;
+  /**
+   * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
+   * run. Absent for a store that cannot lose commits.
+   */
+  readonly holdAfterGenerationBumpMs?: number;
+}
+
+/** Returns the interleaving actors, in start order. */
+export function clusterActors(wiring: Wiring, facts: ClusterFacts): readonly ActorDefinition[] {
+  const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0 } = facts;
+  const [caches, heartbeats] = [wiring.get(TypeCaches), wiring.get(Heartbeats)];
+  const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
+  return [
+    ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
+    ...nodeLinkDefinitions({ caches, heartbeats, tokens, serviceRange: facts.serviceRange }),
+  ];
+}

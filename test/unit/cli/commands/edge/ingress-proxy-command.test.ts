@@ -1,0 +1,12 @@
+import test from 'ava';
+import { Command } from 'commander';
+import { addIngressProxy } from '../../../../../cli/commands/edge/ingress-proxy-command.js';
+
+test('a word that is no command of the edge is named as it was typed', async (t) => {
+  const program = new Command('troupe').exitOverride().configureOutput({ writeErr: () => {} });
+  addIngressProxy(program);
+  for (const command of program.commands) command.exitOverride().configureOutput({ writeErr: () => {} });
+  await t.throwsAsync(program.parseAsync(['edge', 'bla'], { from: 'user' }), {
+    message: "error: unknown command 'bla' (edge has show, log, trace)",
+  });
+});

@@ -1,0 +1,46 @@
+import test from 'ava';
+import { MemoryBus } from '../../../../bus/memory-bus.js';
+import { previewNetworkSwitch } from '../../../../server/node/network-switch-preview.js';
+import { HeardFeeds } from '../../../../node-agent/feeds/heard-feeds.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+
+/** What a start says when its agent has been told these feeds. */
+async function saidOf(told: Readonly<Record<string, object>>, isMultiNode = false): Promise<readonly string[]> {
+  const [clock, said] = [new ManualClock(), new Array<string>()];
+  const feeds = new HeardFeeds({ bus: new MemoryBus(), clock, random: new SeededRandom(1) }, () => {});
+  const telling = previewNetworkSwitch(feeds, {
+    clock,
+    isMultiNode,
+    progress: { say: (line) => void said.push(line) },
+  })();
+  const page = { kind: 'snapshot', replaces: [''], position: '1', page: 0, pages: 1 } as const;
+  for (const [feed, items] of Object.entries(told)) feeds.told({ ...page, feed, items: Object.entries(items) });
+  await clock.advance(5_000);
+  await telling;
+  return said;
+}
+
+const port = { name: '', protocol: 'TCP', port: 80 };
+const inner = { type: 'ClusterIP', ports: [port] };
+
+test('node ports, and ports of load balancers and of external addresses are listed, and no others', async (t) => {
+  const services = {
+    'shop/web': { type: 'LoadBalancer', ports: [{ ...port, nodePort: 30_080 }] },
+    'shop/db': inner,
+    'shop/names': { type: 'NodePort', ports: [{ ...port, protocol: 'UDP', nodePort: 30_053 }] },
+    'shop/old': { ...inner, externalIPs: ['192.0.2.7'] },
+  };
+  t.deepEqual(await saidOf({ services }), [
+    '--network on would open these ports on this machine: shop/names (30053/UDP), shop/old (80/TCP at 192.0.2.7), shop/web (30080/TCP, 80/TCP).',
+  ]);
+});
+
+test('a node among others lists the policies of its pods, each once', async (t) => {
+  const policies = { on: true, 'pod 1': { in: ['in/shop/closed'] }, 'in/shop/closed': [], 'out/shop/closed': [] };
+  t.deepEqual(await saidOf({ services: { 'shop/db': inner }, policies }, true), [
+    '--network on would enforce these NetworkPolicies: shop/closed.',
+  ]);
+});
+
+test('a start whose hosts tell nothing goes on without a word', async (t) => t.deepEqual(await saidOf({}, true), []));
