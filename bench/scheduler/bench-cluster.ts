@@ -16,6 +16,8 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
+import { ApiServerFactory } from '../../server/api/api-server.js';
+import { createContainer } from '../../server/wiring/wiring.js';
 import { Bindings } from './bindings.js';
 import { highPriorityClass } from './templates.js';
 
@@ -35,6 +37,7 @@ export class BenchCluster {
     },
     readonly store: LmdbStore,
     readonly controlPlane: ControlPlane,
+    readonly api: ApiServerFactory,
     readonly bindings: Bindings,
     readonly folder: string,
   ) {}
@@ -45,12 +48,13 @@ export class BenchCluster {
     const incarnation = random.uuid();
     const store = await LmdbStore.open({ directory: folder, incarnation, clock, turn });
     const ports = { clock, random, turn, bus, logger: silentLogger };
-    const controlPlane = new ControlPlane({ ...ports, store, incarnation });
+    const container = createContainer({ ...ports, store, incarnation });
+    const controlPlane = container.resolve(ControlPlane);
     await controlPlane.start(actorTypes);
     await controlPlane.ensure(objects());
     const bindings = new Bindings(await controlPlane.caches.of('pods'));
     await controlPlane.run(schedulerDefinitions(), []);
-    return new BenchCluster(ports, store, controlPlane, bindings, folder);
+    return new BenchCluster(ports, store, controlPlane, container.resolve(ApiServerFactory), bindings, folder);
   }
 
   get client(): AskingClient {

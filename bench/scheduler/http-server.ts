@@ -1,5 +1,5 @@
 /** The bench's control plane with the real API in front of it: pods come by requests of another process. */
-import { apiServer, listen } from '../../server/api/api-server.js';
+import { listen } from '../../server/api/api-server.js';
 import { writeKubeconfig } from '../../server/auth/kubeconfig-file.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
@@ -31,11 +31,11 @@ answerParent(async (ask: HttpAsk): Promise<unknown> => {
   return new Map(own.map(([key, atMs]) => [key.slice(prefix.length), performance.timeOrigin + atMs]));
 });
 
-async function serve({ ports, store, controlPlane, folder }: BenchCluster): Promise<Target> {
+async function serve({ ports, store, api, folder }: BenchCluster): Promise<Target> {
   const { clock, random } = ports;
   const kept = await new Certificates(store, clock, random).ensure(serverNames(HOST, '10.96.0.1'));
   const tokens = await ServiceAccountTokens.open(store, clock, random, () => true);
-  const server = apiServer(controlPlane.wiring, { tokens, certificates: kept });
+  const server = api.create({ tokens, certificates: kept });
   const port = await listen(server, HOST, [0]);
   return targetOf(writeKubeconfig(folder, { url: `https://${HOST}:${port}` }, kept));
 }

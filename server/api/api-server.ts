@@ -1,4 +1,6 @@
 /** Assembles and starts a process's API server from the components of the composition root. */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
 import { AccessLease } from '../../gateway/access/access-lease.js';
 import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
@@ -26,7 +28,6 @@ import { ProcessRights } from '../../admission/permissions/process-rights.js';
 import { RefusalBook } from '../../runtime/writes/refusal-book.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
-import type { AccessControls } from './access-controls.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { joinHostPort, localHostOf } from '../../schemas/addresses/listen-address.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
@@ -39,29 +40,9 @@ import { PodAwards } from './pod-awards.js';
 import type { Cleanups } from '../process/process-ports.js';
 import { type ServedApi, tlsOf } from '../auth/served-certificates.js';
 import { troupeVersion } from '../process/version.js';
-import type { Wiring } from '../wiring/wiring.js';
-
-/** The gateway's dependencies, whether or not it listens on a socket. */
-export function apiOptions(wiring: Wiring): GatewayOptions {
-  const { clock, random, turn, logger } = wiring.ports;
-  const caches = wiring.get(TypeCaches);
-  const awards = new PodAwards(wiring.get(BusDirectory), caches);
-  return {
-    catalog: wiring.get(KindCatalog),
-    rules: wiring.get(ResourceActor),
-    clock,
-    random,
-    turn,
-    logger,
-    caches,
-    accessLease: caches.isSoleWriter ? undefined : new AccessLease(caches, clock),
-    client: wiring.clientFor('gateway'),
-    version: versionInfo(troupeVersion, platform(), process.versions.node),
-    podBinder: awards,
-    placements: awards,
-    usage: wiring.get(UsageReader),
-  };
-}
+import { ComponentClients } from '../wiring/component-clients.js';
+import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
+import { type AccessControls } from './access-controls.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
@@ -69,31 +50,6 @@ export interface ApiAccess {
   readonly healthChecks?: readonly HealthCheck[];
   readonly authorization?: Authorization | undefined;
   readonly controls?: AccessControls;
-}
-
-/** Creates the server without starting it. */
-export function apiServer(wiring: Wiring, access: ApiAccess): GatewayServer {
-  const { certificates, authorization, controls } = access;
-  const roles = authorization?.authorizer;
-  const authorizer = roles && controls?.authorizers ? controls.authorizers(roles, authorization.nodes) : roles;
-  wiring.get(ProcessRights).follow(authorizer ?? new AllowAuthenticated());
-  const { bus, clock } = wiring.ports;
-  const others = new BootstrapTokens(wiring.get(TypeCaches), clock, controls?.issued);
-  const tokens = new TokenChain(access.tokens, others);
-  const proxy = new HttpProxy(bus);
-  const fairness = new Fairness({ ...wiring.ports, caches: wiring.get(TypeCaches) });
-  const podStreams = new LateStreams(async () => {
-    const { StreamGateway } = await import('../../gateway/streams/stream-gateway.js');
-    return new StreamGateway(bus, clock);
-  });
-  const streams = { podStreams, proxy, post: postJsonOver(bus), fairness };
-  const aggregation = { apis: wiring.get(RemoteApis), servers: wiring.get(RemoteServers), proxy };
-  const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
-  const parts = apiOptions(wiring);
-  const offered = new OfferedTypes(parts);
-  const options = { ...parts, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
-  const { audited, anonymous, proxies } = controls ?? {};
-  return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
 }
 
 export interface ApiFacts extends ApiAccess {
@@ -106,34 +62,98 @@ export interface ApiFacts extends ApiAccess {
   readonly ensure: (objects: readonly Draft[]) => Promise<void>;
 }
 
-/** Starts listening and creates the objects that every cluster has. Throws ListenError. */
-export async function serveApi(
-  wiring: Wiring,
-  facts: ApiFacts,
-  ends: Cleanups,
-): Promise<ServedApi & { server: GatewayServer; port: number; apiService: ApiServiceReconciler }> {
-  const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
-  const server = apiServer(wiring, facts);
-  await wiring.get(RemoteApis).start();
-  await authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook));
-  await wiring.get(TypeCaches).of(USER_REGISTRY.type); // Revocations must be loaded before the first request.
-  const machineAddress = addressForPods();
-  const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
-  ends.push(() => server.stop());
-  const caCertificatePem = trustedPem(certificates.ca);
-  const place = {
-    apiHost: host,
-    apiPort: port,
-    machineAddress,
-    serviceAddress: apiServiceOf(serviceRange).host,
-  };
-  const known = { caCertificatePem, serviceRange, serviceRange6, ...place };
-  await ensure(bootstrapObjects(known));
-  const reconcilerDeps = { ...wiring.ports, caches: wiring.get(TypeCaches), ensure };
-  const apiService = await reconcileApiService(reconcilerDeps, known);
-  ends.push(() => apiService.stop(), await reconcileFlowControl(reconcilerDeps));
-  if (!reconcilerDeps.caches.isSoleWriter) ends.push(reconcileApiEndpoints(reconcilerDeps, known));
-  return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
+@injectable()
+export class ApiServerFactory {
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(LiveViews) private readonly views: LiveViews,
+    @inject(KindCatalog) private readonly kinds: KindCatalog,
+    @inject(BusDirectory) private readonly directory: BusDirectory,
+    @inject(ComponentClients) private readonly clients: ComponentClients,
+    @inject(ResourceActor) private readonly rules: ResourceActor,
+    @inject(UsageReader) private readonly usage: UsageReader,
+    @inject(ProcessRights) private readonly permissions: ProcessRights,
+    @inject(RefusalBook) private readonly denials: RefusalBook,
+    @inject(RemoteApis) private readonly apis: RemoteApis,
+    @inject(RemoteServers) private readonly servers: RemoteServers,
+  ) {}
+
+  /** The gateway's dependencies, whether or not it listens on a socket. */
+  gatewayOptions(): GatewayOptions {
+    const { clock, random, turn, logger } = this.ports;
+    const caches = this.caches;
+    const awards = new PodAwards(this.directory, caches);
+    return {
+      catalog: this.kinds,
+      rules: this.rules,
+      clock,
+      random,
+      turn,
+      logger,
+      caches,
+      accessLease: caches.isSoleWriter ? undefined : new AccessLease(caches, clock),
+      client: this.clients.clientFor('gateway'),
+      version: versionInfo(troupeVersion, platform(), process.versions.node),
+      podBinder: awards,
+      placements: awards,
+      usage: this.usage,
+    };
+  }
+
+  /** Creates the server without starting it. */
+  create(access: ApiAccess): GatewayServer {
+    const { certificates, authorization, controls } = access;
+    const roles = authorization?.authorizer;
+    const authorizer = roles && controls?.authorizers ? controls.authorizers(roles, authorization.nodes) : roles;
+    this.permissions.follow(authorizer ?? new AllowAuthenticated());
+    const { bus, clock } = this.ports;
+    const others = new BootstrapTokens(this.caches, clock, controls?.issued);
+    const tokens = new TokenChain(access.tokens, others);
+    const proxy = new HttpProxy(bus);
+    const fairness = new Fairness({ ...this.ports, caches: this.caches });
+    const podStreams = new LateStreams(async () => {
+      const { StreamGateway } = await import('../../gateway/streams/stream-gateway.js');
+      return new StreamGateway(bus, clock);
+    });
+    const streams = { podStreams, proxy, post: postJsonOver(bus), fairness };
+    const aggregation = { apis: this.apis, servers: this.servers, proxy };
+    const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
+    const parts = this.gatewayOptions();
+    const offered = new OfferedTypes(parts);
+    const options = { ...parts, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
+    const { audited, anonymous, proxies } = controls ?? {};
+    return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
+  }
+
+  /** Starts listening and creates the objects that every cluster has. Throws ListenError. */
+  async serve(
+    facts: ApiFacts,
+    ends: Cleanups,
+  ): Promise<ServedApi & { server: GatewayServer; port: number; apiService: ApiServiceReconciler }> {
+    const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
+    const server = this.create(facts);
+    await this.apis.start();
+    await authorization?.follow(this.views, this.denials);
+    await this.caches.of(USER_REGISTRY.type); // Revocations must be loaded before the first request.
+    const machineAddress = addressForPods();
+    const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
+    ends.push(() => server.stop());
+    const caCertificatePem = trustedPem(certificates.ca);
+    const place = {
+      apiHost: host,
+      apiPort: port,
+      machineAddress,
+      serviceAddress: apiServiceOf(serviceRange).host,
+    };
+    const known = { caCertificatePem, serviceRange, serviceRange6, ...place };
+    await ensure(bootstrapObjects(known));
+    const reconcilerDeps = { ...this.ports, caches: this.caches, ensure };
+    const apiService = await reconcileApiService(reconcilerDeps, known);
+    ends.push(() => apiService.stop(), await reconcileFlowControl(reconcilerDeps));
+    if (!reconcilerDeps.caches.isSoleWriter) ends.push(reconcileApiEndpoints(reconcilerDeps, known));
+    return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
+  }
 }
 
 /** Tries the ports in order and resolves with the one it listens on. Throws the last port's error. */

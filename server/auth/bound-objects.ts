@@ -1,10 +1,13 @@
 /** A bound service account token is valid only while the object that it is bound to exists. */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
 import { SecretTokenUse } from '../../gateway/access/secret-token-use.js';
 import type { StillThere } from '../../gateway/access/service-account-tokens.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { keyOf } from '../../schemas/meta/object.js';
-import type { Wiring } from '../wiring/wiring.js';
+import { ComponentClients } from '../wiring/component-clients.js';
+import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 
 /** An object held by finalizers counts as deleted this long after its deletionTimestamp. */
 const LEEWAY_MS = 60_000;
@@ -21,13 +24,23 @@ function expiryMs(entry: CacheEntry): number {
   return end;
 }
 
-export function createBoundObjectCheck(wiring: Wiring): StillThere {
-  const caches = wiring.get(TypeCaches);
-  const { clock } = wiring.ports;
-  const use = new SecretTokenUse(wiring.clientFor('gateway'), clock);
-  return async (type, namespace, name, uid) => {
-    const entry = (await caches.of(type)).get(keyOf(namespace, name));
-    if (entry?.uid !== uid || clock.now() > expiryMs(entry)) return false;
-    return type !== 'secrets' || use.allows(entry);
-  };
+@injectable()
+export class BoundObjectChecker {
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(ComponentClients) private readonly clients: ComponentClients,
+  ) {}
+
+  /** Returns the check that token verification calls for each bound object. */
+  createCheck(): StillThere {
+    const { caches } = this;
+    const { clock } = this.ports;
+    const use = new SecretTokenUse(this.clients.clientFor('gateway'), clock);
+    return async (type, namespace, name, uid) => {
+      const entry = (await caches.of(type)).get(keyOf(namespace, name));
+      if (entry?.uid !== uid || clock.now() > expiryMs(entry)) return false;
+      return type !== 'secrets' || use.allows(entry);
+    };
+  }
 }

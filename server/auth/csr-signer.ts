@@ -5,12 +5,15 @@
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { CertificateAndKey } from '../../gateway/access/certificate.js';
 import type { RbacAuthorizer } from '../../gateway/access/rbac/rbac-authorizer.js';
-import { LiveViews } from '../../runtime/views/live-views.js';
+import type { LiveViews } from '../../runtime/views/live-views.js';
 import { certificateSigningRequest } from '../../schemas/kinds/access/certificate-signing-request.js';
-import type { Wiring } from '../wiring/wiring.js';
+import { type WiringPorts } from '../wiring/wiring-ports.js';
 
-export function createCsrSigner(wiring: Wiring, ca: () => CertificateAndKey): CertificateAuthority {
-  const { clock, random } = wiring.ports;
+export function createCsrSigner(
+  { clock, random }: Pick<WiringPorts, 'clock' | 'random'>,
+  views: LiveViews,
+  ca: () => CertificateAndKey,
+): CertificateAuthority {
   let roles: RbacAuthorizer | undefined;
   return {
     async sign(request, usages, expirationSeconds) {
@@ -20,7 +23,7 @@ export function createCsrSigner(wiring: Wiring, ca: () => CertificateAndKey): Ce
     async mayBeKubelet(user, subresource) {
       const { RbacAuthorizer } = await import('../../gateway/access/rbac/rbac-authorizer.js');
       roles ??= new RbacAuthorizer();
-      await roles.follow(wiring.get(LiveViews));
+      await roles.follow(views);
       const { group, plural: resource } = certificateSigningRequest;
       const place = { version: '*', namespace: undefined, name: undefined };
       return roles.authorize({ user, verb: 'create', group, resource, subresource, ...place }).allowed;

@@ -3,7 +3,6 @@
  * same cluster.
  */
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
@@ -19,7 +18,6 @@ import { createKubeletPortOpener } from '../api/kubelet-port.js';
 import { createPodsApiOpener } from '../api/pods-api.js';
 import { parseServiceRangeFlag } from '../control-plane/service-ranges.js';
 import { ensureAgentId } from './agent-id.js';
-import { startApi } from './gateway.js';
 import { type ServiceRangeFlag, startHostProcess } from './host.js';
 import { createProcessContext } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
@@ -65,15 +63,19 @@ async function startComponents(options: AllInOneOptions, life: ProcessContext): 
   const hosting = { ...life, plugIns: authorization?.plugIns, plugInChoice, tokenRules, auditedClient };
   const { scheduler, cluster } = options;
   const serviceRange6 = parseServiceRangeFlag(options.serviceCidr)?.range6;
-  const { wiring, ...hostState } = await startHostProcess(options, processName(options), hosting, scheduler, true);
-  const { server, ...served } = await startApi(
-    wiring,
+  const { bus, caches, createGateway, ...hostState } = await startHostProcess(
+    options,
+    processName(options),
+    hosting,
+    scheduler,
+    true,
+  );
+  const { server, ...served } = await createGateway().start(
     { ...hostState, ...options.api, cluster, serviceRange6, authorization, controls },
     life,
   );
   const network = resolveNetworkSwitch(life.dataFolder, options.network, knownClusterId(life.dataFolder) === undefined);
   const clusterId = ensureAgentId(life.dataFolder, options.cluster, life.random);
-  const { bus } = wiring.ports;
   const openPort = createKubeletPortOpener(server, life.logger);
   const openPodsApi = authorization?.isEnforced ? createPodsApiOpener(server, life.logger) : undefined;
   const edge = { host: options.api.host };
@@ -89,5 +91,5 @@ async function startComponents(options: AllInOneOptions, life: ProcessContext): 
   };
   const machine = await startMachine(options.machine, { ...life, bus, ...place });
   life.cleanups.push(() => machine.stop());
-  return { ...served, caches: wiring.get(TypeCaches), notice: openAccessWarning(authorization) };
+  return { ...served, caches, notice: openAccessWarning(authorization) };
 }

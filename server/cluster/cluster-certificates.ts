@@ -9,10 +9,9 @@ import {
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
-import { createBoundObjectCheck } from '../auth/bound-objects.js';
+import type { BoundObjectChecker } from '../auth/bound-objects.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 import { loadServiceRange } from '../control-plane/service-ranges.js';
-import type { Wiring } from '../wiring/wiring.js';
 import { retryUntilAvailable } from './connections.js';
 
 const recordsOfHosts = ['certificates/ca', 'certificates/admin', 'keys/service-accounts'];
@@ -70,11 +69,11 @@ class MissingCaError extends Error {
 
 export function openServiceAccountTokens(
   records: RecordStore,
-  wiring: Wiring,
+  boundObjects: BoundObjectChecker,
   ports: ProcessPorts,
   rules?: TokenRules,
 ): Promise<ServiceAccountTokens> {
-  const isThere = createBoundObjectCheck(wiring);
+  const isThere = boundObjects.createCheck();
   const { clock, random } = ports;
   return retryUntilAvailable(ports, () => ServiceAccountTokens.open(records, clock, random, isThere, rules));
 }

@@ -9,14 +9,16 @@ import { incarnationOf } from '../../runtime/shards/host-leases.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
+import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
 import { type AdmissionFlags, loadPluginSelection } from '../admission/admission-flags.js';
 import { type AuditFlags, loadAudit } from '../audit/audit-flags.js';
+import { BoundObjectChecker } from '../auth/bound-objects.js';
 import { type TokenFlags, loadTokenRules } from '../auth/token-flags.js';
 import { createCsrSigner } from '../auth/csr-signer.js';
 import { type IngressProxyFlag, persistIngressProxySwitch } from '../control-plane/ingress-proxy-switch.js';
 import { podTokens } from '../auth/pod-tokens.js';
 import type { ProcessContext } from '../process/process-ports.js';
-import { Wiring } from '../wiring/wiring.js';
 import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { followCertificates } from '../auth/served-certificates.js';
 import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/service-ranges.js';
@@ -25,9 +27,12 @@ import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-poo
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
 import { ChaosDoor } from '../process/chaos-door.js';
+import { ComponentClients } from '../wiring/component-clients.js';
+import { createContainer } from '../wiring/wiring.js';
 import { recordChaos } from './chaos-permission.js';
 import { ensureHostCertificates, openServiceAccountTokens } from './cluster-certificates.js';
-import { startClusterHost } from './cluster-host.js';
+import { ClusterGateway } from './cluster-gateway.js';
+import { ClusterHostFactory } from './cluster-host.js';
 import { openBus, openLeases, openStore, retryUntilAvailable } from './connections.js';
 import { publishCa, onCaChange } from './ca-watcher.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
@@ -102,18 +107,18 @@ export async function startHostProcess(
   let { ca } = certificates;
   const ports = { ...life, bus, store, incarnation };
   const sharing = hostSharing(ports, { host: name, leases, isWatched });
-  const wiring = new Wiring(ports, sharing);
-  life.cleanups.push(() => stopFollowing(wiring, sharing));
-  const caches = wiring.get(TypeCaches);
-  const tokens = await openServiceAccountTokens(store, wiring, life, life.tokenRules);
-  const clusterHost = await startClusterHost(wiring, sharing, {
+  const container = createContainer(ports, sharing);
+  life.cleanups.push(() => stopFollowing(container.resolve(DefinitionFollower), sharing));
+  const caches = container.resolve(TypeCaches);
+  const tokens = await openServiceAccountTokens(store, container.resolve(BoundObjectChecker), life, life.tokenRules);
+  const clusterHost = await container.resolve(ClusterHostFactory).start(sharing, {
     get caCertificatePem() {
       return trustedPem(ca);
     },
     rangesSeed: firstPemOf(ca),
     tokens: podTokens(tokens, caches),
-    csrSigner: createCsrSigner(wiring, () => signerOfClients(ca)),
-    frontProxy: wiring.get(KeptFrontProxy),
+    csrSigner: createCsrSigner(life, container.resolve(LiveViews), () => signerOfClients(ca)),
+    frontProxy: container.resolve(KeptFrontProxy),
     scheduler,
     serviceRange,
     podRanges,
@@ -122,15 +127,23 @@ export async function startHostProcess(
   });
   const changed = (next: ClusterCertificates) => {
     ({ ca } = next);
-    return publishCa(next, clusterHost.running.controllers, wiring.clientFor('gateway'));
+    return publishCa(next, clusterHost.running.controllers, container.resolve(ComponentClients).clientFor('gateway'));
   };
   // Gateways cannot write, so hosts renew.
   followCertificates(certificates, life, changed, onCaChange(store, life));
-  const resourceTypes = () => wiring.get(KindCatalog).stored.map(({ type }) => type);
+  const resourceTypes = () => container.resolve(KindCatalog).stored.map(({ type }) => type);
   const admin = new HostAdmin({ bus, clock: life.clock, host: clusterHost.running, resourceTypes, pid: process.pid });
   admin.start();
   life.cleanups.push(() => admin.stop());
   chaos?.openHost(new AdminFaults(clusterHost.running));
   life.cleanups.push(() => clusterHost.leave());
-  return { wiring, store, tokens, certificates, serviceRange };
+  return {
+    bus,
+    caches,
+    store,
+    tokens,
+    certificates,
+    serviceRange,
+    createGateway: () => container.resolve(ClusterGateway),
+  };
 }

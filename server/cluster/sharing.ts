@@ -5,11 +5,10 @@
 import { SharedHeartbeats } from '../../actors/node-links/shared-heartbeats.js';
 import { askIds } from '../../runtime/actor/ask-ids.js';
 import { ChangePublisher } from '../../runtime/host/change-publisher.js';
-import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import type { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
 import type { HostLeases } from '../../runtime/shards/host-leases.js';
 import { HostMembership } from '../../runtime/shards/host-membership.js';
 import { ChangeFeeds, type FeedPorts } from '../../runtime/views/change-feeds.js';
-import type { Wiring } from '../wiring/wiring.js';
 import type { Sharing } from '../wiring/wiring-ports.js';
 
 export interface ReaderSharing extends Sharing {
@@ -29,8 +28,8 @@ export function readerSharing(ports: FeedPorts): ReaderSharing {
 }
 
 /** Stops following CRDs and change feeds. */
-export function stopFollowing(wiring: Wiring, { feeds }: ReaderSharing): void {
-  wiring.get(DefinitionFollower).stop();
+export function stopFollowing(definitions: DefinitionFollower, { feeds }: ReaderSharing): void {
+  definitions.stop();
   feeds.stop();
 }
 

@@ -2,6 +2,8 @@
  * The control plane of a single-process cluster, which owns every shard for its whole lifetime. It does no I/O itself,
  * so the embedded cluster, the simulation and the tests all run it, with different ports.
  */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
@@ -17,54 +19,57 @@ import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ControllerRunner } from '../../runtime/reconcile/controller-runner.js';
 import { OwnedShards } from '../../runtime/shards/owned-shards.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
+import { ComponentClients } from '../wiring/component-clients.js';
+import { ControllerRunners } from '../wiring/controller-runners.js';
 import { ensureObjects } from './ensure-objects.js';
 import { systemOriginator } from '../wiring/system-originator.js';
-import { Wiring } from '../wiring/wiring.js';
 import type { WiringPorts } from '../wiring/wiring-ports.js';
+import { PORTS } from '../wiring/wiring-ports.js';
 
+@injectable()
 export class ControlPlane {
-  readonly wiring: Wiring;
-  readonly #runners: ControllerRunner[] = [];
+  readonly #running: ControllerRunner[] = [];
   /** Pending reloads of custom types whose CRD has just changed. */
   readonly #serving = new Map<string, Promise<unknown>>();
   #isStopped = false;
 
-  constructor(ports: WiringPorts) {
-    this.wiring = new Wiring(ports);
-  }
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(KindCatalog) readonly kinds: KindCatalog,
+    @inject(TypeCaches) readonly caches: TypeCaches,
+    @inject(BusDirectory) readonly directory: BusDirectory,
+    @inject(ComponentClients) readonly clients: ComponentClients,
+    @inject(AskingClient) private readonly unaudited: AskingClient,
+    @inject(DefinitionFollower) private readonly definitions: DefinitionFollower,
+    @inject(OwnedShards) private readonly shards: OwnedShards,
+    @inject(ResourceHost) private readonly resources: ResourceHost,
+    @inject(ActorHost) private readonly actors: ActorHost,
+    @inject(Markers) private readonly markers: Markers,
+    @inject(ControllerRunners) private readonly runners: ControllerRunners,
+    @inject(BatchingEventRecorder) private readonly events: BatchingEventRecorder,
+    @inject(EventExpiry) private readonly expiry: EventExpiry,
+  ) {}
 
-  get kinds(): KindCatalog {
-    return this.wiring.get(KindCatalog);
-  }
-
-  get caches(): TypeCaches {
-    return this.wiring.get(TypeCaches);
-  }
-
-  get directory(): BusDirectory {
-    return this.wiring.get(BusDirectory);
-  }
-
-  /** For tests and benchmarks: unlike the wiring's clients, this one is not audited. */
+  /** For tests and benchmarks: unlike those of `clients`, this one is not audited. */
   clientFor(component: string): AskingClient {
-    return this.wiring.get(AskingClient).as(systemOriginator(component));
+    return this.unaudited.as(systemOriginator(component));
   }
 
   /** Claims every shard, loads every cache and serves the resource actors. Reads and writes work once this resolves. */
   async start(actorTypes: readonly string[]): Promise<void> {
-    const { kinds, wiring } = this;
+    const { kinds } = this;
     const types = kinds.stored.map(({ type }) => type);
-    await wiring.get(OwnedShards).claimAll([...types, ...actorTypes]);
+    await this.shards.claimAll([...types, ...actorTypes]);
     await Promise.all(types.map((type) => this.#serve(type)));
-    await wiring.get(DefinitionFollower).start();
+    await this.definitions.start();
     await Promise.all(kinds.stored.map(({ type }) => this.#serve(type)));
     kinds.onChange((type) => this.#serveAgain(type));
-    wiring.get(Markers).start(this.caches.all());
+    this.markers.start(this.caches.all());
   }
 
   /** Reloads are serialized per type, because two concurrent claims would invalidate each other. */
   #serveAgain(type: string): void {
-    const { logger } = this.wiring.ports;
+    const { logger } = this.ports;
     const before = this.#serving.get(type) ?? Promise.resolve();
     const work = before
       .then(() => this.#serve(type))
@@ -75,8 +80,7 @@ export class ControlPlane {
 
   /** Loads and serves a type if necessary, or stops serving it if its CRD is gone. */
   async #serve(type: string): Promise<void> {
-    const { kinds, caches } = this;
-    const resources = this.wiring.get(ResourceHost);
+    const { kinds, caches, resources } = this;
     if (!kinds.byType(type)) return resources.dropAll(type);
     const cache = await caches.of(type);
     if (caches.loaded(type) === cache && resources.states(type, 0) !== cache) resources.serve(cache);
@@ -84,12 +88,12 @@ export class ControlPlane {
 
   /** Creates those of the bootstrap objects that are missing. */
   ensure(objects: readonly Draft[]): Promise<void> {
-    return ensureObjects(this.caches, this.wiring.clientFor('bootstrap'), objects);
+    return ensureObjects(this.caches, this.clients.clientFor('bootstrap'), objects);
   }
 
   /** Starts interleaving actors, then controllers. */
   async run(definitions: readonly ActorDefinition[], controllers: readonly Controller[]): Promise<void> {
-    for (const definition of definitions) await this.wiring.get(ActorHost).serve(definition);
+    for (const definition of definitions) await this.actors.serve(definition);
     await this.control(controllers);
   }
 
@@ -97,11 +101,11 @@ export class ControlPlane {
   async control(controllers: readonly Controller[]): Promise<void> {
     for (const controller of controllers) {
       if (this.#isStopped) return;
-      const runner = this.wiring.runnerOf(controller);
-      this.#runners.push(runner);
+      const runner = this.runners.create(controller);
+      this.#running.push(runner);
       await runner.start();
     }
-    if (!this.#isStopped) this.wiring.get(EventExpiry).start();
+    if (!this.#isStopped) this.expiry.start();
   }
 
   /**
@@ -110,9 +114,8 @@ export class ControlPlane {
    */
   stop(): void {
     this.#isStopped = true;
-    this.wiring.get(EventExpiry).stop();
-    for (const runner of this.#runners) runner.stop();
-    for (const part of [ActorHost, Markers, BatchingEventRecorder, ResourceHost])
-      this.wiring.get<{ stop(): void }>(part).stop();
+    this.expiry.stop();
+    for (const runner of this.#running) runner.stop();
+    for (const component of [this.actors, this.markers, this.events, this.resources]) component.stop();
   }
 }

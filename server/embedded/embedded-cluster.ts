@@ -16,15 +16,16 @@ import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { IngressProxySetting } from '../../networking/proxy/ingress-proxy-setting.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import { apiServiceOf, type ServiceRanges } from '../../schemas/addresses/service-ranges.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
-import { serveApi } from '../api/api-server.js';
+import { ApiServerFactory } from '../api/api-server.js';
 import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
-import { createBoundObjectCheck } from '../auth/bound-objects.js';
+import { BoundObjectChecker } from '../auth/bound-objects.js';
 import { embeddedChecks } from '../api/health-checks.js';
-import { actorTypes, type ClusterFacts, clusterActors } from '../wiring/cluster-actors.js';
+import { actorTypes, ClusterActors } from '../wiring/cluster-actors.js';
 import { createCsrSigner } from '../auth/csr-signer.js';
 import { ControlPlane } from '../control-plane/control-plane.js';
 import { type EncryptionOptions, loadEncryption } from '../control-plane/encryption.js';
@@ -43,8 +44,8 @@ import { createPodsApiOpener, publishPodListener } from '../api/pods-api.js';
 import { runCleanups, type ProcessContext, processPorts } from '../process/process-ports.js';
 import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
 import type { Progress } from '../process/progress.js';
-import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { maintainCertificates, whenInvalid } from '../auth/served-certificates.js';
+import { createContainer } from '../wiring/wiring.js';
 
 export interface EmbeddedOptions extends EncryptionOptions {
   readonly dataFolder: string;
@@ -110,32 +111,36 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
   const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
   const { plugInChoice, auditedClient } = controls;
   const writing = { plugIns, plugInChoice, auditedClient };
-  const controlPlane = await startControlPlane({ ...life, bus, store, incarnation, ...writing }, life);
-  const { wiring, caches } = controlPlane;
+  const container = createContainer({ ...life, bus, store, incarnation, ...writing });
+  const controlPlane = container.resolve(ControlPlane);
+  await startControlPlane(controlPlane, life);
+  const { caches } = controlPlane;
   const tokens = await ServiceAccountTokens.open(
     store,
     clock,
     random,
-    createBoundObjectCheck(wiring),
+    container.resolve(BoundObjectChecker).createCheck(),
     controls.tokenRules,
   );
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
   const healthChecks = embeddedChecks(caches, store);
   const access = { tokens, certificates, healthChecks, authorization, controls };
-  const served = await serveApi(wiring, { ...access, host, ports, serviceRange, serviceRange6, ensure }, cleanups);
+  const served = await container
+    .resolve(ApiServerFactory)
+    .serve({ ...access, host, ports, serviceRange, serviceRange6, ensure }, cleanups);
   const services6 = await loadServiceRange6(caches, serviceRange6);
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
     rangesSeed: certificates.ca.firstPem,
     tokens: podTokens(tokens, caches),
-    csrSigner: createCsrSigner(wiring, () => certificates.ca),
-    frontProxy: wiring.get(KeptFrontProxy),
+    csrSigner: createCsrSigner(life, container.resolve(LiveViews), () => certificates.ca),
+    frontProxy: container.resolve(KeptFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,
     nodeGraceMs: options.nodeGraceMs,
     serviceRange,
   };
-  await controlPlane.run(clusterActors(wiring, facts), []);
+  await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
   const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), life.dataFolder);
   const network = resolveNetworkSwitch(life.dataFolder, options.network, isNew);
   const storedOf = (type: string) => async () => (await caches.of(type)).list().map(({ key }) => key);
@@ -170,16 +175,16 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
   cleanups.push(() => machine.stop());
   await deleteStaleSimulatedNodes(controlPlane, machine.nodeNames);
   ensureDefaults(life, ensure, authorization, serviceRange);
-  life.turn.afterThisTurn(() => void startControllers(controlPlane, facts).catch(options.onFatal));
+  const startControllers = async () => {
+    const { ClusterControllers } = await import('../wiring/cluster-controllers.js');
+    const shards = container.resolve(ClusterControllers).shards(facts);
+    await controlPlane.control(shards.flatMap(({ create }) => create()));
+  };
+  // The controllers are a fifth of the server's code, so they are loaded after the cluster has reported ready.
+  life.turn.afterThisTurn(() => void startControllers().catch(options.onFatal));
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, life, whenInvalid(life));
   const notice = openAccessWarning(authorization);
   return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
-}
-
-/** Runs after the cluster has reported ready, because the controllers are a fifth of the server's code. */
-async function startControllers(controlPlane: ControlPlane, facts: ClusterFacts): Promise<void> {
-  const { clusterControllers } = await import('../wiring/cluster-controllers.js');
-  await controlPlane.control(clusterControllers(controlPlane.wiring, facts).flatMap(({ create }) => create()));
 }
 
 const storeDirectory = (dataFolder: string): string => path.join(dataFolder, 'store');
@@ -205,8 +210,7 @@ async function openStore(
   }
 }
 
-async function startControlPlane(ports: WiringPorts, { dataFolder, cleanups }: ProcessContext): Promise<ControlPlane> {
-  const controlPlane = new ControlPlane(ports);
+async function startControlPlane(controlPlane: ControlPlane, { dataFolder, cleanups }: ProcessContext): Promise<void> {
   await controlPlane.start(actorTypes).catch((error: unknown) => {
     if (!(error instanceof StoreUnusableError)) throw error;
     const file = path.join(storeDirectory(dataFolder), 'data.mdb');
@@ -215,7 +219,6 @@ async function startControlPlane(ports: WiringPorts, { dataFolder, cleanups }: P
     );
   });
   cleanups.push(() => controlPlane.stop());
-  return controlPlane;
 }
 
 /**
@@ -236,5 +239,5 @@ async function deleteStaleSimulatedNodes(controlPlane: ControlPlane, nodeNames: 
   const gone = nodes.filter(
     ({ name, labels }) => labels?.['node.troupe.dev/simulated'] === 'true' && !nodeNames.includes(name),
   );
-  await Promise.all(gone.map(({ key }) => controlPlane.wiring.clientFor('embedded').delete('nodes', key)));
+  await Promise.all(gone.map(({ key }) => controlPlane.clients.clientFor('embedded').delete('nodes', key)));
 }

@@ -2,6 +2,8 @@
  * The actors of a cluster, and the configuration that they and the controllers need. Embedded and multi-process
  * clusters run the same ones.
  */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
@@ -14,7 +16,6 @@ import type { FrontProxy } from '../../runtime/aggregation/remote-servers.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
-import type { Wiring } from './wiring.js';
 
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
 
@@ -39,13 +40,21 @@ export interface ClusterFacts {
   readonly holdAfterGenerationBumpMs?: number;
 }
 
-/** Returns the interleaving actors, in start order. */
-export function clusterActors(wiring: Wiring, facts: ClusterFacts): readonly ActorDefinition[] {
-  const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0 } = facts;
-  const [caches, heartbeats] = [wiring.get(TypeCaches), wiring.get(Heartbeats)];
-  const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
-  return [
-    ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
-    ...nodeLinkDefinitions({ caches, heartbeats, tokens, serviceRange: facts.serviceRange }),
-  ];
+@injectable()
+export class ClusterActors {
+  constructor(
+    @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(Heartbeats) private readonly heartbeats: Heartbeats,
+  ) {}
+
+  /** Returns the interleaving actors, in start order. */
+  definitions(facts: ClusterFacts): readonly ActorDefinition[] {
+    const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0 } = facts;
+    const { caches, heartbeats } = this;
+    const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
+    return [
+      ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
+      ...nodeLinkDefinitions({ caches, heartbeats, tokens, serviceRange: facts.serviceRange }),
+    ];
+  }
 }

@@ -1,4 +1,6 @@
 /** The controllers of a cluster. Embedded and multi-process clusters run the same ones. */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -10,30 +12,42 @@ import { NodeFolders } from '../../runtime/reconcile/node-folders.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import type { ClusterFacts } from './cluster-actors.js';
-import type { Wiring } from './wiring.js';
+import { PORTS, type WiringPorts } from './wiring-ports.js';
 
-export function clusterControllers(wiring: Wiring, facts: ClusterFacts): readonly ControllerShard[] {
-  const { rangesSeed, tokens, csrSigner, frontProxy, podRanges, balancerPool, nodeGraceMs } = facts;
-  return controllerShards({
-    kinds: wiring.get(KindCatalog),
-    heartbeats: wiring.get(Heartbeats),
-    folders: new NodeFolders(wiring.ports.bus),
-    usage: wiring.get(UsageReader),
-    records: wiring.ports.store,
-    tokens,
-    authority: csrSigner,
-    apis: wiring.get(RemoteApis),
-    servers: wiring.get(RemoteServers),
-    frontProxy,
-    get caCertificatePem() {
-      return facts.caCertificatePem;
-    },
-    rangesSeed,
-    podRanges,
-    balancerPool,
-    nodeGraceMs,
-    namespaceGuards: new StoreNamespaceGuards(wiring.ports.store),
-  });
+@injectable()
+export class ClusterControllers {
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(KindCatalog) private readonly kinds: KindCatalog,
+    @inject(Heartbeats) private readonly heartbeats: Heartbeats,
+    @inject(UsageReader) private readonly usage: UsageReader,
+    @inject(RemoteApis) private readonly apis: RemoteApis,
+    @inject(RemoteServers) private readonly servers: RemoteServers,
+  ) {}
+
+  shards(facts: ClusterFacts): readonly ControllerShard[] {
+    const { rangesSeed, tokens, csrSigner, frontProxy, podRanges, balancerPool, nodeGraceMs } = facts;
+    return controllerShards({
+      kinds: this.kinds,
+      heartbeats: this.heartbeats,
+      folders: new NodeFolders(this.ports.bus),
+      usage: this.usage,
+      records: this.ports.store,
+      tokens,
+      authority: csrSigner,
+      apis: this.apis,
+      servers: this.servers,
+      frontProxy,
+      get caCertificatePem() {
+        return facts.caCertificatePem;
+      },
+      rangesSeed,
+      podRanges,
+      balancerPool,
+      nodeGraceMs,
+      namespaceGuards: new StoreNamespaceGuards(this.ports.store),
+    });
+  }
 }
 
 /** Sets a guard for a namespace's UID in a type's store, after which creates in that namespace are rejected. */

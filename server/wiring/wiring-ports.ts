@@ -14,6 +14,12 @@ import type { Turn } from '../../runtime/process/turn.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
 
+/** The injection token of the process's WiringPorts. */
+export const PORTS = Symbol('ports');
+
+/** The injection token of the process's Sharing, which is undefined in a single-process cluster. */
+export const SHARING = Symbol('sharing');
+
 export interface WiringPorts {
   readonly clock: Clock;
   readonly random: Random;

@@ -42,7 +42,7 @@ export class ApiStage {
     const { clock, controlPlane, store } = stage;
     t.teardown(() => controlPlane.stop());
     const { kinds } = controlPlane;
-    controlPlane.wiring.get(ProcessRights).follow(options.authorizer ?? new AllowAuthenticated());
+    stage.container.resolve(ProcessRights).follow(options.authorizer ?? new AllowAuthenticated());
     const offering = { catalog: kinds, caches: controlPlane.caches, client: controlPlane.clientFor('gateway'), clock };
     const core = new GatewayCore({
       ...gatewayOptions(controlPlane),

@@ -1,4 +1,5 @@
 /** A control plane over an in-memory store, in virtual time, for tests of several components together. */
+import type { DependencyContainer } from 'tsyringe';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
@@ -8,9 +9,11 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
+import { createContainer } from '../../server/wiring/wiring.js';
 import { ManualClock } from './manual-clock.js';
 
 export interface Stage {
+  readonly container: DependencyContainer;
   readonly clock: ManualClock;
   readonly controlPlane: ControlPlane;
   readonly bus: MemoryBus;
@@ -49,7 +52,7 @@ export function emptyStage({ logger = silentLogger, plugIns = [], plugInChoice, 
   const incarnation = after ? 'the next stage' : 'stage';
   const store = after?.store ?? new MemoryStore({ clock, turn, incarnation });
   if (after) store.reopen(incarnation);
-  const controlPlane = new ControlPlane({
+  const container = createContainer({
     clock,
     turn,
     bus,
@@ -60,7 +63,8 @@ export function emptyStage({ logger = silentLogger, plugIns = [], plugInChoice, 
     plugIns,
     plugInChoice,
   });
-  return { clock, controlPlane, bus, store };
+  const controlPlane = container.resolve(ControlPlane);
+  return { container, clock, controlPlane, bus, store };
 }
 
 export function namespaces(...names: string[]) {

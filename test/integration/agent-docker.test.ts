@@ -22,6 +22,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import { createContainer } from '../../server/wiring/wiring.js';
 import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
 import { nfsMounts, startNfsServer } from '../harness/nfs-server.js';
 import { waitFor } from '../harness/deadlines.js';
@@ -55,7 +56,8 @@ test.before(async (t) => {
   await ensureTestImage(docker);
   folder = await mkdtemp(join(tmpdir(), 'troupe-agent-'));
   const store = new MemoryStore({ clock, turn: ports.turn, incarnation: 'test' });
-  controlPlane = new ControlPlane({ ...ports, store, incarnation: 'test' });
+  const container = createContainer({ ...ports, store, incarnation: 'test' });
+  controlPlane = container.resolve(ControlPlane);
   await controlPlane.start(['node-link', 'node-link-keeper']);
   const metadata = { name: 'default', namespace: 'default' };
   await controlPlane.ensure([

@@ -29,6 +29,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import { createContainer } from '../../server/wiring/wiring.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { findDocker } from '../harness/images.js';
 
@@ -80,11 +81,12 @@ asRoot(
 
     const clock = new LaterClock();
     const ports = { clock, turn: new SystemTurn(), random: new SystemRandom(), bus: new MemoryBus(), logger };
-    const controlPlane = new ControlPlane({
+    const container = createContainer({
       ...ports,
       store: new MemoryStore({ clock, turn: ports.turn, incarnation: 'test' }),
       incarnation: 'test',
     });
+    const controlPlane = container.resolve(ControlPlane);
     await controlPlane.start(['node-link', 'node-link-keeper']);
     await controlPlane.ensure([
       { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } },

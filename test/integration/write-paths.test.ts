@@ -60,11 +60,11 @@ async function cluster(t: ExecutionContext, plugIns: readonly AdmissionPlugIn[])
     return { ...life, progress: quiet, plugIns };
   };
   const host = begin('host');
-  const { wiring } = await startHostProcess({ ...options, name: 'host-1' }, 'host-1', host, undefined, false);
+  const { bus } = await startHostProcess({ ...options, name: 'host-1' }, 'host-1', host, undefined, false);
   const api = { host: '127.0.0.1', port: 0 };
   const served = await startGateway({ ...options, name: 'gateway-1', data: host.dataFolder, api }, begin('gateway'));
   const serviceRange = '10.96.0.0/12';
-  const machine = await startMachine(simulated, { ...host, bus: wiring.ports.bus, clusterId: 'c', serviceRange });
+  const machine = await startMachine(simulated, { ...host, bus, clusterId: 'c', serviceRange });
   t.teardown(() => machine.stop());
   return served.kubeconfigPath;
 }

@@ -11,6 +11,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
+import { createContainer } from '../../server/wiring/wiring.js';
 import { openRedisStore } from '../contract/redis-stage.js';
 import { RedisServer } from '../harness/redis-server.js';
 import { type Setting, unpack } from './release.js';
@@ -36,12 +37,13 @@ const newPorts = () => ({
 type Ports = ReturnType<typeof newPorts>;
 
 async function controlPlaneOn(t: ExecutionContext, store: SnapshotStore, ports: Ports): Promise<ControlPlane> {
-  const plane = new ControlPlane({
+  const container = createContainer({
     ...ports,
     store,
     bus: new MemoryBus(),
     logger: silentLogger,
   });
+  const plane = container.resolve(ControlPlane);
   await plane.start(actorTypes);
   t.teardown(() => plane.stop());
   return plane;

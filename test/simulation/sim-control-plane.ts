@@ -1,12 +1,13 @@
 /** One life of the control plane's process: everything between the store and the gateway's core, as `npm start` puts it together, but for sockets and disks. */
-import { apiOptions } from '../../server/api/api-server.js';
-import { clusterControllers } from '../../server/wiring/cluster-controllers.js';
-import { actorTypes, clusterActors } from '../../server/wiring/cluster-actors.js';
+import { ApiServerFactory } from '../../server/api/api-server.js';
+import { ClusterControllers } from '../../server/wiring/cluster-controllers.js';
+import { actorTypes, ClusterActors } from '../../server/wiring/cluster-actors.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { GatewayCore } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { CommitEntry, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
+import { createContainer } from '../../server/wiring/wiring.js';
 import { authority } from '../harness/certificate-request.js';
 import { frontProxy } from '../harness/remote-servers.js';
 import { judged } from './controller-judge.js';
@@ -55,20 +56,22 @@ export class SimControlPlane {
       bus: bus.of(life),
       incarnation: random.uuid(),
     };
-    const controlPlane = new ControlPlane(ports);
+    const container = createContainer(ports);
+    const controlPlane = container.resolve(ControlPlane);
     await controlPlane.start(actorTypes);
-    const { wiring } = controlPlane;
     this.controlPlane = controlPlane;
-    this.gateway = new GatewayCore(apiOptions(wiring));
+    this.gateway = new GatewayCore(container.resolve(ApiServerFactory).gatewayOptions());
     await controlPlane.ensure(
       bootstrapObjects({ caCertificatePem: CA, apiHost: '127.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' }),
     );
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: clock.now() + 3_600_000 }) };
     const facts = { caCertificatePem: CA, tokens, csrSigner: authority, frontProxy };
-    const controllers = clusterControllers(wiring, facts)
+    const controllers = container
+      .resolve(ClusterControllers)
+      .shards(facts)
       .flatMap(({ create }) => create())
       .map((controller) => judged(controller, controlPlane.caches, world));
-    await controlPlane.run(clusterActors(wiring, facts), controllers);
+    await controlPlane.run(container.resolve(ClusterActors).definitions(facts), controllers);
   }
 
   /** The store, with the moments in which the process may die. */

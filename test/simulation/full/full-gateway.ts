@@ -1,14 +1,15 @@
 /** A gateway as `troupe gateway` puts it together, but for sockets, and a client's requests to it: the answer, or what may have become of them. */
-import { apiOptions } from '../../../server/api/api-server.js';
+import { ApiServerFactory } from '../../../server/api/api-server.js';
 import { readerSharing } from '../../../server/cluster/sharing.js';
 import { ensureObjects } from '../../../server/control-plane/ensure-objects.js';
-import { Wiring } from '../../../server/wiring/wiring.js';
 import type { ApiRequest } from '../../../gateway/api-request.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
 import { DefinitionFollower } from '../../../runtime/kinds/definition-follower.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
+import { ComponentClients } from '../../../server/wiring/component-clients.js';
+import { createContainer } from '../../../server/wiring/wiring.js';
 import type { Answer } from '../api-client.js';
 import type { StoreServer } from '../hosts/store-server.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
@@ -47,10 +48,10 @@ export class FullGateway {
 
   async #run(life: Life): Promise<void> {
     const ports = portsOf(life, this.bus, this.server);
-    const wiring = new Wiring(ports, readerSharing(ports));
-    await wiring.get(DefinitionFollower).start();
-    const [caches, client] = [wiring.get(TypeCaches), wiring.clientFor('gateway')];
-    const core = new GatewayCore(apiOptions(wiring));
+    const container = createContainer(ports, readerSharing(ports));
+    await container.resolve(DefinitionFollower).start();
+    const [caches, client] = [container.resolve(TypeCaches), container.resolve(ComponentClients).clientFor('gateway')];
+    const core = new GatewayCore(container.resolve(ApiServerFactory).gatewayOptions());
     const objects = bootstrapObjects({
       caCertificatePem: CA,
       apiHost: '127.0.0.1',

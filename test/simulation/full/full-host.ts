@@ -1,12 +1,12 @@
 /** One host with everything that a host has: the same parts as `troupe host` puts together, on other ports. Its process may die, freeze and come again. */
-import { type ClusterHost, startClusterHost } from '../../../server/cluster/cluster-host.js';
-import { type HostSharing, hostSharing } from '../../../server/cluster/sharing.js';
-import { Wiring } from '../../../server/wiring/wiring.js';
+import type { DependencyContainer } from 'tsyringe';
+import { type ClusterHost, ClusterHostFactory } from '../../../server/cluster/cluster-host.js';
+import { hostSharing } from '../../../server/cluster/sharing.js';
 import type { WiringPorts } from '../../../server/wiring/wiring-ports.js';
 import type { RunningHost } from '../../../runtime/host/start-host.js';
-import type { Controller } from '../../../runtime/reconcile/controller.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
-import type { Views } from '../../../runtime/views/view.js';
+import { ControllerRunners } from '../../../server/wiring/controller-runners.js';
+import { createContainer } from '../../../server/wiring/wiring.js';
 import { authority } from '../../harness/certificate-request.js';
 import { frontProxy } from '../../harness/remote-servers.js';
 import { judged } from '../controller-judge.js';
@@ -50,17 +50,22 @@ export class FullHost {
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: life.clock.now() + 3_600_000 }) };
     notice(life.clock, (what) => this.onNoticed(this, what));
     this.world.trace.add(`${life.name} begins`);
-    startClusterHost(new JudgedWiring(ports, sharing, this.world), sharing, {
-      caCertificatePem: CA,
-      tokens,
-      csrSigner: authority,
-      frontProxy,
-    }).then(
-      (host) => {
-        if (this.#life === life) this.#host = host;
-      },
-      (error: Error) => this.world.fail(error),
-    );
+    const container = createContainer(ports, sharing);
+    judgeControllers(container, this.world);
+    container
+      .resolve(ClusterHostFactory)
+      .start(sharing, {
+        caCertificatePem: CA,
+        tokens,
+        csrSigner: authority,
+        frontProxy,
+      })
+      .then(
+        (host) => {
+          if (this.#life === life) this.#host = host;
+        },
+        (error: Error) => this.world.fail(error),
+      );
   }
 
   kill(): void {
@@ -75,18 +80,11 @@ export class FullHost {
 }
 
 /** Each look of a workload's controller is judged by what this host could see. */
-class JudgedWiring extends Wiring {
-  constructor(
-    ports: WiringPorts,
-    sharing: HostSharing,
-    private readonly world: World,
-  ) {
-    super(ports, sharing);
-  }
-
-  override runnerOf(controller: Controller, views?: Views) {
-    return super.runnerOf(judged(controller, this.get(TypeCaches), this.world), views);
-  }
+function judgeControllers(container: DependencyContainer, world: World): void {
+  const [runners, caches] = [container.resolve(ControllerRunners), container.resolve(TypeCaches)];
+  const create = runners.create.bind(runners);
+  runners.create = (controller, views) => create(judged(controller, caches, world), views);
+  container.registerInstance(ControllerRunners, runners);
 }
 
 /** For a while; repeatable. */

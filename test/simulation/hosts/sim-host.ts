@@ -1,7 +1,7 @@
 /** One host, whose process may die, freeze and come again: resource actors of two types, an interleaving actor and a controller, as a role puts them together. */
-import { type HostWorkloads, joinCluster } from '../../../server/cluster/cluster-host.js';
+import type { DependencyContainer } from 'tsyringe';
+import { type HostWorkloads } from '../../../server/cluster/shard-host.js';
 import { hostSharing } from '../../../server/cluster/sharing.js';
-import { Wiring } from '../../../server/wiring/wiring.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
 import { Admission } from '../../../runtime/writes/admission.js';
 import { BatchingEventRecorder } from '../../../runtime/writes/batching-event-recorder.js';
@@ -11,6 +11,9 @@ import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { ControllerShard } from '../../../runtime/reconcile/controller-shard.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
 import { kindByType } from '../../../schemas/kind-registry.js';
+import { ShardHost } from '../../../server/cluster/shard-host.js';
+import { PORTS, type WiringPorts } from '../../../server/wiring/wiring-ports.js';
+import { createContainer } from '../../../server/wiring/wiring.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
 import type { Life } from '../world/life.js';
@@ -62,32 +65,35 @@ export class SimHost {
       incarnation: life.name,
     };
     const sharing = hostSharing(ports, { host: this.name, leases: this.server.leasesOf(life), isWatched: true });
-    const wiring = new Wiring(ports, sharing);
-    this.#replaceParts(wiring);
+    const container = createContainer(ports, sharing);
+    this.#replaceParts(container);
     this.world.trace.add(`${life.name} begins`);
-    void joinCluster(wiring, sharing.membership, this.#hosted(wiring, life)).then((running) => {
-      if (this.#life === life) this.running = running;
-    });
+    void container
+      .resolve(ShardHost)
+      .join(sharing.membership, this.#hosted(container, life))
+      .then((running) => {
+        if (this.#life === life) this.running = running;
+      });
   }
 
   /** These lives have two kinds: none of those that plug-ins look at, and no namespaces. */
-  #replaceParts(wiring: Wiring): void {
-    wiring.replace(KindCatalog, new KindCatalog(TYPES.map((type) => kindByType(type)!)));
-    wiring.replace(Admission, new Admission([]));
-    wiring.replace(CreationGuards, unguarded);
-    wiring.replace(BatchingEventRecorder, noEvents);
+  #replaceParts(container: DependencyContainer): void {
+    container.registerInstance(KindCatalog, new KindCatalog(TYPES.map((type) => kindByType(type)!)));
+    container.registerInstance(Admission, new Admission([]));
+    container.registerInstance(CreationGuards, unguarded);
+    container.registerInstance(BatchingEventRecorder, noEvents);
     for (const type of TYPES)
-      wiring
-        .get(TypeCaches)
+      container
+        .resolve(TypeCaches)
         .of(type)
         .catch(() => {}); // Else with the first look.
   }
 
   /** One actor and one controller. */
-  #hosted(wiring: Wiring, life: Life): HostWorkloads {
-    const { random } = wiring.ports;
+  #hosted(container: DependencyContainer, life: Life): HostWorkloads {
+    const { random } = container.resolve<WiringPorts>(PORTS);
     const mirror = () =>
-      new MirrorController(life.name, this.world, this.audit, wiring.get(TypeCaches), () => random.next());
+      new MirrorController(life.name, this.world, this.audit, container.resolve(TypeCaches), () => random.next());
     return {
       actors: [{ type: 'echo', resident: ['main'], create: (context) => new Echo(context) }],
       controllers: [new ControllerShard(() => [mirror()])],

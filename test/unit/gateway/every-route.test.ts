@@ -21,11 +21,11 @@ async function startClosed(t: Parameters<typeof ApiStage.start>[0]) {
   const roles = new RbacAuthorizer();
   const authorizer = new EnforcedRights(roles);
   const api = await ApiStage.start(t, { authorizer });
-  const { controlPlane, clock } = api.stage;
+  const { container, controlPlane, clock } = api.stage;
   const founding = { caCertificatePem: '', apiHost: 'localhost', apiPort: 6443, serviceAddress: '10.96.0.1' };
   await controlPlane.ensure([...bootstrapObjects(founding), ...defaultRoles()]);
   await enforce(api, true);
-  const views = controlPlane.wiring.get(LiveViews);
+  const views = container.resolve(LiveViews);
   await roles.follow(views);
   await authorizer.follow(views, new RefusalBook(clock, async () => {}));
   return api;

@@ -1,5 +1,4 @@
 import test from 'ava';
-import { BusDirectory } from '../../../../runtime/actor/bus-directory.js';
 import { UsageReader } from '../../../../runtime/usage/usage-reader.js';
 import type { NodeUsage } from '../../../../schemas/messages/node-usage.js';
 import { nodeAskSubject } from '../../../../bus/subjects.js';
@@ -12,7 +11,7 @@ async function running() {
   const { uid } = (await stage.createPod('web', 'node-a', {}, LOAD)).metadata;
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
   await stage.clock.advance(5_000);
-  return { stage, uid, reader: new UsageReader(stage.controlPlane.wiring.get(BusDirectory)) };
+  return { stage, uid, reader: new UsageReader(stage.controlPlane.directory) };
 }
 
 /** What it resolves to, and how long that took. */

@@ -4,7 +4,6 @@ import { isBeyondRules, ruledVersion } from '../../../../admission/matching/rule
 import { isSelected } from '../../../../admission/matching/selected.js';
 import type { AdmissionRequest, Operation } from '../../../../runtime/writes/plug-in.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
-import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import { hiddenKinds, kinds } from '../../../../schemas/kind-registry.js';
 import { startStage } from '../../../harness/stage.js';
 
@@ -84,7 +83,7 @@ test('objects are selected by the labels of their namespace, and a namespace by 
   t.teardown(() => controlPlane.stop());
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'lab', labels: { stage: 'test' } } };
   await controlPlane.ensure([namespace]);
-  const known = new KnownObjects(controlPlane.wiring.get(TypeCaches));
+  const known = new KnownObjects(controlPlane.caches);
   const isOfTests = (request: AdmissionRequest) => isSelected(FOR_TESTS, request, known);
   t.true(await isOfTests(aRequest('pods', 'lab/a', {})));
   t.false(await isOfTests(aRequest('pods', 'default/a', { stage: 'test' })));
@@ -100,7 +99,7 @@ test('objects are selected by the labels of their namespace, and a namespace by 
 test('an object is selected by the labels that it has or had', async (t) => {
   const { controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
-  const known = new KnownObjects(controlPlane.wiring.get(TypeCaches));
+  const known = new KnownObjects(controlPlane.caches);
   const selectors = { objectSelector: { matchLabels: { app: 'web' } } };
   const before = aRequest('pods', 'default/a', { app: 'web' });
   const isWeb = (request: AdmissionRequest) => isSelected(selectors, request, known);

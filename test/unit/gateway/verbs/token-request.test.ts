@@ -5,6 +5,7 @@ import { Progress } from '../../../../server/process/progress.js';
 import type { TokenRules } from '../../../../gateway/access/token-rules.js';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
+import { BoundObjectChecker } from '../../../../server/auth/bound-objects.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
 import { startStage } from '../../../harness/stage.js';
 import { askerOf, gatewayOptions } from '../on-stage.js';
@@ -13,10 +14,10 @@ const CORE = '/api/v1/namespaces/default';
 
 /** With the accounts `default` and `ci`, and pods `x` of `default` and `mine` of `ci`. */
 async function started(rules?: TokenRules) {
-  const { controlPlane, store } = await startStage();
+  const { container, controlPlane, store } = await startStage();
   const tokens = await openServiceAccountTokens(
     store,
-    controlPlane.wiring,
+    container.resolve(BoundObjectChecker),
     processPorts(silentLogger, new Progress()),
     rules,
   );

@@ -3,9 +3,7 @@ import { NoResponderError } from '../../../../bus/bus.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import type { Actor, ActorContext } from '../../../../runtime/actor/actor.js';
 import { ResourceActor } from '../../../../actors/resources/resource-actor.js';
-import { joinCluster } from '../../../../server/cluster/cluster-host.js';
 import { hostSharing } from '../../../../server/cluster/sharing.js';
-import { Wiring } from '../../../../server/wiring/wiring.js';
 import { BusDirectory } from '../../../../runtime/actor/bus-directory.js';
 import type { ResourceBehaviour } from '../../../../runtime/host/resource-host.js';
 import type { RunningHost } from '../../../../runtime/host/start-host.js';
@@ -22,6 +20,8 @@ import { slotsOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
+import { ShardHost } from '../../../../server/cluster/shard-host.js';
+import { createContainer } from '../../../../server/wiring/wiring.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const types = ['configmaps', 'echo', 'controller-tick'];
@@ -63,9 +63,9 @@ function aCluster() {
     });
     const ports = { bus: own, store, clock: ownClock, random: new SystemRandom(), turn, logger: silentLogger };
     const sharing = hostSharing(ports, { host: name, leases, isWatched: false });
-    const wiring = new Wiring({ ...ports, incarnation: name }, sharing);
-    wiring.replace(KindCatalog, new KindCatalog([kindByType('configmaps')!]));
-    wiring.replace<ResourceBehaviour>(ResourceActor, {
+    const container = createContainer({ ...ports, incarnation: name }, sharing);
+    container.registerInstance(KindCatalog, new KindCatalog([kindByType('configmaps')!]));
+    container.registerInstance<ResourceBehaviour>(ResourceActor, {
       handle: async (method, _message, context) => {
         if (method === 'count') {
           const n = Number((context.current?.object as { data?: { n?: string } } | undefined)?.data?.n ?? '0') + 1;
@@ -82,11 +82,11 @@ function aCluster() {
       repeated: (_method, { revision }) => revision,
     });
     const tick = { name: 'tick', concurrency: 1, start: async () => {}, reconcile: async () => done };
-    const running = await joinCluster(wiring, sharing.membership, {
+    const running = await container.resolve(ShardHost).join(sharing.membership, {
       actors: [{ type: 'echo', resident: ['main'], create: (context) => new Echo(context) }],
       controllers: [new ControllerShard(() => [tick])],
     });
-    const host = { ...running, directory: wiring.get(BusDirectory) };
+    const host = { ...running, directory: container.resolve(BusDirectory) };
     return { host, kill: () => (life.isOn = false), hears: (hears: boolean) => (life.isDeaf = !hears) };
   };
   return { clock, store, begin };

@@ -5,6 +5,9 @@ import { type Controller, done } from '../../../../runtime/reconcile/controller.
 import { ControllerRunner } from '../../../../runtime/reconcile/controller-runner.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { ask } from '../../../../schemas/limits.js';
+import { ComponentClients } from '../../../../server/wiring/component-clients.js';
+import { ControllerRunners } from '../../../../server/wiring/controller-runners.js';
+import { PORTS, type WiringPorts } from '../../../../server/wiring/wiring-ports.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
 import { FeedStage, TYPE } from '../views/feed-stage.js';
@@ -108,10 +111,10 @@ test('what the store has lost of its own writes is not waited for', async (t) =>
 });
 
 test('a run that is under way when its controller stops writes nothing more: the next owner acts already', async (t) => {
-  const { controlPlane } = await startStage();
+  const { container, controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const aMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' } });
-  const runner = controlPlane.wiring.runnerOf({
+  const runner = container.resolve(ControllerRunners).create({
     name: 'test-controller',
     concurrency: 1,
     start: async ({ enqueue }) => enqueue('key'),
@@ -132,7 +135,7 @@ test('a run that is under way when its controller stops writes nothing more: the
 });
 
 test('once the store has lost something, no key runs before all views are of the history that is left', async (t) => {
-  const { controlPlane } = await startStage();
+  const { container, controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const loaded: Record<string, { storeGeneration: number; fresh(): Promise<void> }> = {};
   // A view learns of another generation when it hears of a change, or when it is asked to be fresh.
@@ -141,7 +144,6 @@ test('once the store has lost something, no key runs before all views are of the
   let generation = 1;
   const runs: number[][] = [];
   let enqueue: (key: string) => void = () => {};
-  const { wiring } = controlPlane;
   const controller: Controller = {
     name: 'test-controller',
     concurrency: 1,
@@ -155,10 +157,10 @@ test('once the store has lost something, no key runs before all views are of the
     },
   };
   const runner = new ControllerRunner(controller, {
-    ...wiring.ports,
-    clientFor: (name, seen) => wiring.clientFor(name, seen),
+    ...container.resolve<WiringPorts>(PORTS),
+    clientFor: (name, seen) => container.resolve(ComponentClients).clientFor(name, seen),
     caches: { loaded: (type: string) => loaded[type] } as any,
-    views: wiring.get(LiveViews),
+    views: container.resolve(LiveViews),
     events: {} as any,
   });
   await runner.start();

@@ -1,5 +1,4 @@
 import test from 'ava';
-import { Wiring } from '../../../../server/wiring/wiring.js';
 import type { AdmissionPlugIn, AdmissionRequest, WriteKind } from '../../../../runtime/writes/plug-in.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import {
@@ -10,6 +9,9 @@ import {
   TimeoutError,
 } from '../../../../schemas/errors.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { ComponentClients } from '../../../../server/wiring/component-clients.js';
+import { PORTS, type WiringPorts } from '../../../../server/wiring/wiring-ports.js';
+import { createContainer } from '../../../../server/wiring/wiring.js';
 import { startStage } from '../../../harness/stage.js';
 
 const ANNA = { username: 'anna', groups: [], class: 'user' } as const;
@@ -37,9 +39,13 @@ function recorder(more: Partial<AdmissionPlugIn> = {}) {
 }
 
 async function open(t: { teardown(end: () => void): void }, ...plugIns: AdmissionPlugIn[]) {
-  const { controlPlane } = await startStage({ plugIns });
+  const { container, controlPlane } = await startStage({ plugIns });
   t.teardown(() => controlPlane.stop());
-  return { controlPlane, client: controlPlane.clientFor('gateway').as(ANNA) };
+  return {
+    ports: container.resolve<WiringPorts>(PORTS),
+    controlPlane,
+    client: controlPlane.clientFor('gateway').as(ANNA),
+  };
 }
 
 test('a patch is seen with what it leads to, in all stages under one id, and belongs to who sent it', async (t) => {
@@ -125,7 +131,7 @@ test('a subresource is seen in its own kind', async (t) => {
 
 test('what was seen in an old state is seen again in the new one, but for a client that names a version', async (t) => {
   const { seen, plugIn } = recorder();
-  const { controlPlane, client } = await open(t);
+  const { ports, controlPlane, client } = await open(t);
   const old = (await client.create('configmaps', aMap())).stored;
   const stale = {
     uid: old.object.metadata.uid,
@@ -139,9 +145,9 @@ test('what was seen in an old state is seen again in the new one, but for a clie
     of: (type: string) => caches.of(type),
     loaded: (type: string) => (type === 'configmaps' ? { get: () => stale } : caches.loaded(type)),
   };
-  const wiring = new Wiring({ ...controlPlane.wiring.ports, plugIns: [plugIn] });
-  wiring.replace(TypeCaches, lagging);
-  const behind = wiring.clientFor('test').as(ANNA);
+  const container = createContainer({ ...ports, plugIns: [plugIn] });
+  container.registerInstance(TypeCaches, lagging);
+  const behind = container.resolve(ComponentClients).clientFor('test').as(ANNA);
   const { stored } = await behind.patch('configmaps', key, patch({ other: 'x' }));
   t.deepEqual(stored.object['data'], { key: 'new', other: 'x' });
   const olds = seen.filter(({ stage }) => stage === 'check').map(({ request }) => request.oldObject?.['data'].key);

@@ -1,5 +1,4 @@
 import test from 'ava';
-import { Wiring } from '../../../../server/wiring/wiring.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
@@ -8,15 +7,16 @@ import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import { UnservedTypeError } from '../../../../runtime/kinds/unserved-type-error.js';
+import { createContainer } from '../../../../server/wiring/wiring.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { sourceFiles } from '../../../harness/source-rules.js';
 
 const root = 'server/wiring/wiring.ts';
 
-test('what the composition root makes is made by no other file of cli/', (t) => {
+test('what the composition root makes is made by no other file of server/', (t) => {
   const files = sourceFiles().filter(({ name }) => name.startsWith('cli/'));
   const { text } = files.find(({ name }) => name === root)!;
-  const parts = [...text.matchAll(/#provide\((\w+),/g)].map(([, part]) => part!);
+  const parts = [...text.matchAll(/provide\(\s*container,\s*(\w+),/g)].map(([, part]) => part!);
   t.true(parts.length > 15);
   const makers = files.filter(({ name }) => name !== root);
   const again = makers.flatMap((file) =>
@@ -29,8 +29,8 @@ test('a process has one of each part, and one that is put in its place is what t
   const [clock, turn, incarnation] = [new ManualClock(), new SystemTurn(), 'a'];
   const store = new MemoryStore({ clock, turn, incarnation });
   const ports = { clock, turn, store, incarnation, bus: new MemoryBus(), random: new SystemRandom() };
-  const wiring = new Wiring({ ...ports, logger: silentLogger });
-  wiring.replace(KindCatalog, new KindCatalog([]));
-  t.is(wiring.get(TypeCaches), wiring.get(TypeCaches));
-  await t.throwsAsync(wiring.get(TypeCaches).of('pods'), { instanceOf: UnservedTypeError });
+  const container = createContainer({ ...ports, logger: silentLogger });
+  container.registerInstance(KindCatalog, new KindCatalog([]));
+  t.is(container.resolve(TypeCaches), container.resolve(TypeCaches));
+  await t.throwsAsync(container.resolve(TypeCaches).of('pods'), { instanceOf: UnservedTypeError });
 });

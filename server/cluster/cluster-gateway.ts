@@ -1,0 +1,86 @@
+/** Starts the API server of a multi-process cluster, waiting for the store and the hosts where it needs them. */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
+import type { GatewayServer } from '../../gateway/gateway-server.js';
+import { RefusalBook } from '../../runtime/writes/refusal-book.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
+import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
+import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
+import { TypeCaches } from '../../runtime/views/type-caches.js';
+import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
+import { type ApiFacts, ApiServerFactory } from '../api/api-server.js';
+import { openAccessWarning } from '../auth/authorization.js';
+import { ensureDefaults } from '../control-plane/ensure-defaults.js';
+import { ensureObjects } from '../control-plane/ensure-objects.js';
+import { serveApiTunnels } from '../api/api-tunnels.js';
+import type { ProcessContext } from '../process/process-ports.js';
+import { assertNoOtherRange6 } from '../control-plane/service-ranges.js';
+import { maintainCertificates } from '../auth/served-certificates.js';
+import type { WiringPorts } from '../wiring/wiring-ports.js';
+import { retryUntilAvailable } from './connections.js';
+import { onCaChange } from './ca-watcher.js';
+import { gatewayChecks } from '../api/health-checks.js';
+import { ComponentClients } from '../wiring/component-clients.js';
+import { PORTS } from '../wiring/wiring-ports.js';
+
+export interface ClusterApi extends Omit<ApiFacts, 'ensure' | 'healthChecks'> {
+  readonly store: RedisStore;
+  readonly cluster: string;
+}
+
+export interface ServedApi {
+  readonly server: GatewayServer;
+  readonly url: string;
+  readonly port: number;
+  readonly kubeconfigPath: string;
+  readonly notice: string | undefined;
+}
+
+@injectable()
+export class ClusterGateway {
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(ApiServerFactory) private readonly api: ApiServerFactory,
+    @inject(DefinitionFollower) private readonly definitions: DefinitionFollower,
+    @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(LiveViews) private readonly views: LiveViews,
+    @inject(ComponentClients) private readonly clients: ComponentClients,
+    @inject(RefusalBook) private readonly denials: RefusalBook,
+    @inject(RemoteApis) private readonly apis: RemoteApis,
+  ) {}
+
+  /** Resolves once a host has stored the objects that every cluster starts with. */
+  async start({ store, cluster, ...facts }: ClusterApi, life: ProcessContext): Promise<ServedApi> {
+    await this.definitions.start();
+    await retryUntilAvailable(life, () => this.apis.start());
+    await retryUntilAvailable(life, async () => facts.authorization?.follow(this.views, this.denials));
+    const [caches, client] = [this.caches, this.clients.clientFor('gateway')];
+    await retryUntilAvailable(life, () => caches.of(USER_REGISTRY.type));
+    await retryUntilAvailable(life, () => assertNoOtherRange6(caches, facts.serviceRange6));
+    const ensure = (objects: readonly Draft[]) =>
+      retryUntilAvailable(life, () => ensureObjects(caches, client, objects).catch(markTransientIfBusy));
+    const healthChecks = gatewayChecks({ bus: this.ports.bus, store, caches });
+    const served = await this.api.serve({ ...facts, healthChecks, ensure }, life.cleanups);
+    ensureDefaults(life, ensure, facts.authorization, facts.serviceRange);
+    const { server, url, port } = served;
+    // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
+    if (facts.authorization?.isEnforced) {
+      const calls = serveApiTunnels(this.ports.bus, facts.host, port);
+      life.cleanups.push(() => calls.end());
+    }
+    return {
+      server,
+      url,
+      port,
+      kubeconfigPath: maintainCertificates({ ...served, cluster }, life, onCaChange(store, life)),
+      notice: openAccessWarning(facts.authorization),
+    };
+  }
+}
+
+/** Marks 429 and 5xx errors as transient: hosts are starting, or shards are moving. */
+function markTransientIfBusy(error: Error & { code?: number }): never {
+  throw Object.assign(error, { mayComeLater: (error.code ?? 0) >= 429 });
+}

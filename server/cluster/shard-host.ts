@@ -1,0 +1,78 @@
+/** Joins a host to its cluster, and runs actors and controllers on the shards that it is assigned. */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
+import type { ActorDefinition } from '../../runtime/actor/actor.js';
+import { ActorHost } from '../../runtime/host/actor-host.js';
+import { ControllerHost, type RunningController } from '../../runtime/host/controller-host.js';
+import { GroupCommit } from '../../runtime/host/group-commit.js';
+import { Markers } from '../../runtime/host/markers.js';
+import { ResourceHost } from '../../runtime/host/resource-host.js';
+import { type RunningHost, startHost } from '../../runtime/host/start-host.js';
+import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import type { Controller } from '../../runtime/reconcile/controller.js';
+import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
+import type { HostMembership } from '../../runtime/shards/host-membership.js';
+import { OwnedShards } from '../../runtime/shards/owned-shards.js';
+import { homesOf } from '../../runtime/shards/ranking.js';
+import { LentViews } from '../../runtime/views/lent-views.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
+import { TypeCaches } from '../../runtime/views/type-caches.js';
+import { ControllerRunners } from '../wiring/controller-runners.js';
+import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
+
+/** What a host runs on the shards it owns, besides resource actors. */
+export interface HostWorkloads {
+  readonly actors: readonly ActorDefinition[];
+  readonly controllers: readonly ControllerShard[];
+}
+
+@injectable()
+export class ShardHost {
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(KindCatalog) private readonly kinds: KindCatalog,
+    @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(LiveViews) private readonly views: LiveViews,
+    @inject(OwnedShards) private readonly shards: OwnedShards,
+    @inject(GroupCommit) private readonly commits: GroupCommit,
+    @inject(ResourceHost) private readonly resources: ResourceHost,
+    @inject(ActorHost) private readonly actors: ActorHost,
+    @inject(Markers) private readonly markers: Markers,
+    @inject(ControllerRunners) private readonly runners: ControllerRunners,
+  ) {}
+
+  join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
+    for (const definition of actors) this.actors.define(definition);
+    const run = (some: readonly Controller[]) => this.#runShardControllers(some);
+    return startHost({
+      ...this.ports,
+      membership,
+      homes: homesOf(actors, controllers),
+      actors: this.actors,
+      controllers: new ControllerHost({ ...this.ports, shards: controllers, run }),
+      kinds: this.kinds,
+      caches: this.caches,
+      shards: this.shards,
+      commits: this.commits,
+      resources: this.resources,
+      markers: this.markers,
+    });
+  }
+
+  /** Runs the controllers of one shard. Their views are released when they stop. */
+  #runShardControllers(controllers: readonly Controller[]): RunningController {
+    const views = new LentViews(this.views);
+    const runners = controllers.map((controller) => this.runners.create(controller, views));
+    return {
+      async start() {
+        for (const runner of runners) await runner.start();
+      },
+      stop() {
+        for (const runner of runners) runner.stop();
+        views.end();
+      },
+      figures: () =>
+        runners.map(({ controller: { name }, depth, runs, lastError }) => ({ name, depth, runs, lastError })),
+    };
+  }
+}

@@ -1,0 +1,35 @@
+/** API clients that write in the name of a control-plane component or an actor. */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
+import { AskingClient } from '../../runtime/writes/asking-client.js';
+import type { RevisionsSeen } from '../../runtime/writes/object-asks.js';
+import type { Originator, ResourceClient } from '../../runtime/writes/resource-client.js';
+import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import type { WiringPorts } from './wiring-ports.js';
+import { systemOriginator } from './system-originator.js';
+import { PORTS } from './wiring-ports.js';
+
+@injectable()
+export class ComponentClients {
+  readonly #clients = new Map<string, ResourceClient>();
+
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(AskingClient) private readonly unaudited: AskingClient,
+    @inject(KindCatalog) private readonly kinds: KindCatalog,
+  ) {}
+
+  /** Returns a client that writes as a control-plane component, and records the revisions of its writes in `seen`. */
+  clientFor(component: string, seen?: RevisionsSeen): ResourceClient {
+    if (seen) return this.clientOf(systemOriginator(component), seen);
+    let client = this.#clients.get(component);
+    if (!client) this.#clients.set(component, (client = this.clientOf(systemOriginator(component))));
+    return client;
+  }
+
+  /** The client's writes appear in the audit log, if there is one. */
+  clientOf(originator: Originator, seen?: RevisionsSeen): ResourceClient {
+    const audited = this.ports.auditedClient?.(originator, (other) => this.unaudited.as(other, seen), this.kinds);
+    return audited ?? this.unaudited.as(originator, seen);
+  }
+}

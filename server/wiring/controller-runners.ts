@@ -1,0 +1,32 @@
+/** Gives controllers their work queues, clients and views. */
+import 'reflect-metadata';
+import { inject, injectable } from 'tsyringe';
+import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
+import type { RevisionsSeen } from '../../runtime/writes/object-asks.js';
+import type { Controller } from '../../runtime/reconcile/controller.js';
+import { ControllerRunner } from '../../runtime/reconcile/controller-runner.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
+import { TypeCaches } from '../../runtime/views/type-caches.js';
+import type { Views } from '../../runtime/views/view.js';
+import { ComponentClients } from './component-clients.js';
+import type { WiringPorts } from './wiring-ports.js';
+import { PORTS } from './wiring-ports.js';
+
+@injectable()
+export class ControllerRunners {
+  constructor(
+    @inject(PORTS) private readonly ports: WiringPorts,
+    @inject(ComponentClients) private readonly clients: ComponentClients,
+    @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(LiveViews) private readonly views: LiveViews,
+    @inject(BatchingEventRecorder) private readonly events: BatchingEventRecorder,
+  ) {}
+
+  /** Creates a runner without starting it. */
+  create(controller: Controller, views: Views = this.views): ControllerRunner {
+    const { ports, clients, caches } = this;
+    const events = this.events.by(clients.clientFor(controller.name));
+    const clientFor = (name: string, seen?: RevisionsSeen) => clients.clientFor(name, seen);
+    return new ControllerRunner(controller, { ...ports, clientFor, caches, views, events });
+  }
+}
