@@ -1,10 +1,10 @@
-/** What the machine calls its disks, by their numbers. */
+/** Resolves device numbers (`major:minor`) to device names, with a cache. */
 import { readFileSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { DiskCounts } from './cgroup-files.js';
 import type { DiskTraffic } from './usage.js';
 
-/** A machine has few disks, but may see many come and go. */
+/** Bounds the cache: a machine has few disks, but many may be attached and detached over time. */
 const NAMES_MAX = 1_000;
 
 export class BlockDevices {
@@ -14,10 +14,10 @@ export class BlockDevices {
     return Array.from(disks, ([number, counts]) => ({ device: this.#nameOf(number), ...counts }));
   }
 
-  /** What holds a folder: `/dev/sda1`, or the kind of a file system without a disk. */
+  /** Returns the device that holds a directory, such as `/dev/sda1`, or the mount source of a diskless file system. */
   holding(folder: string): string {
     const { dev } = statSync(folder, { bigint: true });
-    // As the C library's makedev() packs it.
+    // Decodes the bit layout of the C library's makedev().
     const major = ((dev >> 8n) & 0xfffn) | ((dev >> 32n) & ~0xfffn);
     const minor = (dev & 0xffn) | ((dev >> 12n) & ~0xffn);
     const known = this.#names.get(`folder ${major}:${minor}`);
@@ -43,13 +43,13 @@ function deviceOf(number: string): string {
   }
 }
 
-/** As the table of mounts has it: `… 8:1 / /data rw - ext4 /dev/sda1 rw`. */
+/** Looks up a device's mount source in mountinfo, whose lines read `… 8:1 / /data rw - ext4 /dev/sda1 rw`. */
 function sourceOf(number: string): string {
   try {
     const lines = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
     const line = lines.find((one) => one.split(' ', 3)[2] === number);
     return line?.split(' - ')[1]?.split(' ')[1] ?? number;
   } catch {
-    return number; // No Linux.
+    return number; // Not on Linux.
   }
 }

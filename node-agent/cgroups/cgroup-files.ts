@@ -1,7 +1,7 @@
-/** The forms of the kernel's small text files. Pure. */
+/** Parsers for the text formats of cgroup files. Pure. */
 import type { DiskTraffic } from './usage.js';
 
-/** `name value` lines. */
+/** Parses `name value` lines into a lookup function. A missing name yields 0. */
 export function valuesOf(text: string): (name: string) => number {
   const values = new Map<string, number>();
   for (const line of text.split('\n')) {
@@ -17,7 +17,7 @@ export type DiskCounts = Omit<DiskTraffic, 'device'>;
 
 const NO_COUNTS: DiskCounts = { readBytes: 0, writtenBytes: 0, reads: 0, writes: 0 };
 
-/** cgroup v2's `io.stat`: `8:0 rbytes=1 wbytes=2 rios=3 wios=4 …`, by device number. */
+/** Parses cgroup v2's `io.stat` (`8:0 rbytes=1 wbytes=2 rios=3 wios=4 …`), keyed by device number. */
 export function ioStatOf(text: string): Map<string, DiskCounts> {
   const disks = new Map<string, DiskCounts>();
   for (const line of text.split('\n')) {
@@ -30,7 +30,7 @@ export function ioStatOf(text: string): Map<string, DiskCounts> {
   return disks;
 }
 
-/** cgroup v1's two files, of bytes and of operations: `8:0 Read 1`, by device number. */
+/** Merges cgroup v1's byte and operation counters (`8:0 Read 1`), keyed by device number. */
 export function throttleStatOf(bytes: string, operations: string): Map<string, DiskCounts> {
   const disks = new Map<string, DiskCounts>();
   const add = (text: string, read: keyof DiskCounts, written: keyof DiskCounts) => {

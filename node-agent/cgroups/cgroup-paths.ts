@@ -1,6 +1,6 @@
-/** Where Docker keeps a pod's containers below the machine's root of cgroups. Pure. */
+/** Computes the cgroup paths that Docker uses for pods and containers, relative to the cgroup root. Pure. */
 
-/** systemd's slices nest by the dashes in their names: `a-b.slice` lies in `a.slice`. */
+/** Returns a pod's cgroup path. Dashes in systemd slice names denote nesting: `a-b.slice` is inside `a.slice`. */
 export function podFolder(parent: string): string {
   if (!parent.endsWith('.slice')) return parent;
   const parts = parent.slice(0, -'.slice'.length).split('-');

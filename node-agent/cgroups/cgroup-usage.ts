@@ -1,4 +1,4 @@
-/** Usage as Linux counts it: cgroups of either version, with either of Docker's drivers. */
+/** Reads resource usage from Linux. Supports cgroup v1 and v2 with either of Docker's cgroup drivers. */
 import { existsSync, readFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { cpus, freemem, totalmem, uptime } from 'node:os';
@@ -15,12 +15,12 @@ import type { DiskUsage, MachineUsage, MeteredPod, NetworkTraffic, PodUsage, Usa
 
 const MOUNT = '/sys/fs/cgroup';
 
-/** Files of the kernel are in memory: to read one costs less than to hand it to another thread. */
+/** Reads synchronously: kernel files are in memory, so a read is cheaper than a handoff to the thread pool. */
 function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    return ''; // It is gone, or this kernel has none.
+    return ''; // The cgroup was removed, or this kernel lacks the file.
   }
 }
 
@@ -30,9 +30,9 @@ export class CgroupUsage implements UsageReader {
   readonly #bootedAtMs = Date.now() - uptime() * 1000;
 
   constructor(
-    /** On the disk that the node's pods fill. */
+    /** A directory on the disk that holds the pods' data. */
     private readonly dataFolder: string,
-    /** Asked where the machine's containers are counted elsewhere, as in a virtual machine of Docker's. */
+    /** Fallback for containers whose cgroups are not visible here, as when Docker runs in a virtual machine. */
     private readonly engine?: AskEngine,
     private readonly mount = MOUNT,
   ) {
@@ -47,7 +47,7 @@ export class CgroupUsage implements UsageReader {
     return { usage, network: withDetails ? networkOf(textOf('/proc/net/dev')) : [], startedAtMs: this.#bootedAtMs };
   }
 
-  /** One turn of the event loop for each pod, so that a machine full of them keeps nobody waiting. */
+  /** Yields to the event loop once per pod, so that sampling a full node does not block other work. */
   async pod(pod: MeteredPod, withDetails: boolean): Promise<PodUsage> {
     await nextTurn();
     const { cgroup, containers } = pod;
@@ -60,7 +60,7 @@ export class CgroupUsage implements UsageReader {
     };
   }
 
-  /** `cgroup` is its pod's. Undefined where this machine doesn't count the container. */
+  /** Returns a container's usage, or undefined if its cgroup is not on this machine. `cgroup` is the pod's cgroup. */
   container(cgroup: string, id: string): Usage | undefined {
     const folder = containerFolder(cgroup, id);
     return this.#isHere(folder) ? this.#group(folder, false) : undefined;
@@ -84,7 +84,7 @@ export class CgroupUsage implements UsageReader {
       : legacyUsage((controller, name) => file(controller, folder!, name), nameDisks, withDetails);
   }
 
-  /** All containers of a pod have the same network, so any process of theirs shows it. */
+  /** A pod's containers share a network namespace, so the counters of any of their processes will do. */
   #networkOf(folder: string | undefined): NetworkTraffic[] {
     if (folder === undefined) return [];
     const [first] = textOf(this.#processesOf(folder)).split('\n');

@@ -1,14 +1,14 @@
-/** What pods use where only the container engine can tell. */
+/** Reads pod usage from the container engine, for machines on which the cgroups are not visible. */
 import type { MeteredPod, NetworkTraffic, PodUsage, Usage } from './usage.js';
 
-/** Undefined for a container that is gone. */
+/** Queries the engine for a container's usage. Resolves to undefined if the container no longer exists. */
 export type AskEngine = (
   containerId: string,
 ) => Promise<{ readonly usage: Usage; readonly network: readonly NetworkTraffic[] } | undefined>;
 
 const NOTHING: Usage = { cpuSeconds: 0, memoryBytes: 0, workingSetBytes: 0, rssBytes: 0, swapBytes: 0 };
 
-/** The engine counts a pod's network for each of its containers. */
+/** The engine reports the pod's network counters for every container, so only the first result is used. */
 export async function engineUsage(ask: AskEngine, { containers }: MeteredPod): Promise<PodUsage> {
   const answers = await Promise.all(containers.map(({ state }) => ask(state.id)));
   const usages = answers.map((answer) => answer?.usage ?? NOTHING);

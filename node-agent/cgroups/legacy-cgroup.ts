@@ -1,9 +1,9 @@
-/** One cgroup of version 1, which has a folder below each of several controllers. */
+/** Reads the usage of one v1 cgroup, which has a directory under each controller. */
 import { lineCountOf, throttleStatOf, valuesOf } from './cgroup-files.js';
 import type { NameDisks } from './unified-cgroup.js';
 import type { Usage, UsageDetails } from './usage.js';
 
-/** A file's text; empty where there is none. */
+/** Returns a file's contents, or an empty string if the file is missing. */
 export type ReadControllerFile = (controller: string, file: string) => string;
 
 export function legacyUsage(read: ReadControllerFile, nameDisks: NameDisks, withDetails: boolean): Usage {

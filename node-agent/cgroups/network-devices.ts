@@ -1,7 +1,7 @@
-/** The kernel's table of a network namespace's interfaces (`/proc/PID/net/dev`). Pure. */
+/** Parses the interface counters of a network namespace (`/proc/PID/net/dev`). Pure. */
 import type { NetworkTraffic, PacketCounts } from './usage.js';
 
-/** The loopback, and the machine's ends of what leads to containers: their traffic is counted elsewhere. */
+/** Skips the loopback and the host side of container networks, whose traffic is counted elsewhere. */
 const LEFT_OUT = /^(lo$|veth|docker|br-)/;
 
 export function networkOf(text: string): NetworkTraffic[] {

@@ -1,8 +1,8 @@
-/** One cgroup of version 2, which has all its files in one folder. */
+/** Reads the usage of one v2 cgroup, which has all its files in one directory. */
 import { type DiskCounts, ioStatOf, lineCountOf, valuesOf } from './cgroup-files.js';
 import type { Pressure, Usage, UsageDetails } from './usage.js';
 
-/** A file's text; empty where there is none. */
+/** Returns a file's contents, or an empty string if the file is missing. */
 export type ReadFile = (file: string) => string;
 
 export type NameDisks = (counts: ReadonlyMap<string, DiskCounts>) => UsageDetails['disks'];
@@ -60,7 +60,7 @@ function pressureOf(read: ReadFile): UsageDetails['pressure'] {
   return cpu && memory && io ? { cpu, memory, io } : undefined;
 }
 
-/** `some avg10=0.00 … total=5` and `full …`, in microseconds. */
+/** Parses a pressure (PSI) file: `some avg10=0.00 … total=5` and `full …`. Totals are in microseconds. */
 function waitsOf(text: string): Pressure | undefined {
   const seconds = (which: string) => Number(new RegExp(`^${which} .*total=(\\d+)`, 'm').exec(text)?.[1] ?? 0) / 1e6;
   return text === '' ? undefined : { waitingSeconds: seconds('some'), stalledSeconds: seconds('full') };

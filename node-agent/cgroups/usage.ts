@@ -1,19 +1,22 @@
-/** The port to what the machine, its pods and their containers use. Totals count from the beginning of what is measured. */
+/**
+ * The port for reading the resource usage of the machine, pods and containers. Counters are cumulative since the start
+ * of the machine, pod or container.
+ */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 
 export interface Usage {
   readonly cpuSeconds: number;
   readonly memoryBytes: number;
-  /** Without what the kernel would give back at once. */
+  /** Excludes memory that the kernel can reclaim immediately. */
   readonly workingSetBytes: number;
   readonly rssBytes: number;
   readonly swapBytes: number;
-  /** Only where it was asked for. */
+  /** Present only if details were requested. */
   readonly details?: UsageDetails | undefined;
 }
 
-/** What costs more files to read. */
+/** Statistics that require reading additional files. */
 export interface UsageDetails {
   readonly cpuUserSeconds: number;
   readonly cpuSystemSeconds: number;
@@ -26,7 +29,7 @@ export interface UsageDetails {
   readonly processes: number;
   readonly threads: number;
   readonly disks: readonly DiskTraffic[];
-  /** Absent where the kernel doesn't measure it. */
+  /** Absent if the kernel does not report pressure (PSI). */
   readonly pressure?: Readonly<Record<PressedResource, Pressure>> | undefined;
 }
 
@@ -36,7 +39,7 @@ export interface MemoryDetails {
   readonly activeFileBytes: number;
   readonly inactiveFileBytes: number;
   readonly peakBytes: number;
-  /** How often it wanted more than its limit. */
+  /** How often usage reached the memory limit. */
   readonly limitHits: number;
   readonly pageFaults: number;
   readonly majorPageFaults: number;
@@ -45,14 +48,14 @@ export interface MemoryDetails {
 
 export type PressedResource = 'cpu' | 'memory' | 'io';
 
-/** How long some, or all, of its tasks have waited for a resource. */
+/** The time for which some tasks (waiting) or all tasks (stalled) of a cgroup waited for a resource. */
 export interface Pressure {
   readonly waitingSeconds: number;
   readonly stalledSeconds: number;
 }
 
 export interface DiskTraffic {
-  /** `/dev/sda`. */
+  /** For example `/dev/sda`. */
   readonly device: string;
   readonly readBytes: number;
   readonly writtenBytes: number;
@@ -61,7 +64,7 @@ export interface DiskTraffic {
 }
 
 export interface NetworkTraffic {
-  /** `eth0`. */
+  /** For example `eth0`. */
   readonly name: string;
   readonly received: PacketCounts;
   readonly sent: PacketCounts;
@@ -85,7 +88,7 @@ export interface DiskUsage {
 /** A running pod. */
 export interface MeteredPod {
   readonly pod: Pod;
-  /** Where the machine counts what its containers use; undefined where it has no cgroups. */
+  /** The parent cgroup of the pod's containers. Undefined on a machine without cgroups. */
   readonly cgroup: string | undefined;
   readonly containers: readonly MeteredContainer[];
 }
@@ -97,7 +100,7 @@ export interface MeteredContainer {
 
 export interface PodUsage {
   readonly whole: Usage;
-  /** One for each container, in their order. Zeros for what is not there any more. */
+  /** One entry per container, in the same order. All zeros for a container that no longer exists. */
   readonly containers: readonly Usage[];
   readonly network: readonly NetworkTraffic[];
 }
@@ -109,9 +112,9 @@ export interface MachineUsage {
 }
 
 export interface UsageReader {
-  /** `pods`: all that run on it. */
+  /** `pods` must list every pod that runs on the machine. */
   machine(pods: readonly MeteredPod[], withDetails: boolean): Promise<MachineUsage>;
   pod(pod: MeteredPod, withDetails: boolean): Promise<PodUsage>;
-  /** Of the disk that holds a folder; of the one that the node's pods fill where none is named. */
+  /** Returns the usage of the disk that holds a directory. Defaults to the disk with the pods' data. */
   disk(folder?: string): Promise<DiskUsage>;
 }

@@ -1,4 +1,7 @@
-/** The node's own HTTP side, with the kubelet's paths and formats. Requests come over the bus, from gateways that know who asks. */
+/**
+ * The node agent's HTTP API, with the kubelet's paths and formats. Requests arrive over the bus from gateways, which
+ * have already authenticated the caller.
+ */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -26,12 +29,12 @@ export interface EndpointParts {
   readonly tells?: HostTales | undefined;
   machine(): MachineFacts;
   pods(): Iterable<KnownPod>;
-  /** Writes a container's log to the stream and closes it, with the error where there is one. */
+  /** Writes a container's log to the stream, then closes the stream, passing on any error. */
   logs(open: PodStreamOpen, stream: BusStream): Promise<void>;
 }
 
 const METRICS = 'text/plain; version=0.0.4; charset=utf-8';
-/** This many lines of the edge's access log are shown, unless more are asked for. */
+/** The default number of lines returned from the ingress proxy's access log. */
 const REQUESTS = 100;
 const LOGS = /^\/containerLogs\/([^/]+)\/([^/]+)\/([^/]+)$/;
 
@@ -45,21 +48,21 @@ export class AgentEndpoints {
     this.#volumes = new VolumeUsage(parts.usage, parts.clock);
   }
 
-  /** One connection, which the stream stands for. */
+  /** Serves the stream as one HTTP connection. */
   serve(stream: BusStream): void {
     const socket = duplexOf(stream, streamChannel.data);
-    socket.on('error', () => {}); // The reader has left.
+    socket.on('error', () => {}); // The client disconnected.
     this.#server.emit('connection', socket);
   }
 
-  /** For the node-link, in numbers alone. */
+  /** Returns the compact numeric sample that the node-link requests. */
   async usage(): Promise<UsageSample> {
     return usageSample(await this.#sample(false));
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     try {
-      const url = new URL(`http://node${request.url}`); // Not by a base, which would take `//x` for a host.
+      const url = new URL(`http://node${request.url}`); // With a base URL, the path `//x` would be parsed as a host.
       if (request.method !== 'GET' && request.method !== 'HEAD') send(response, 405, 'Method Not Allowed\n');
       else if (!(await this.#get(url, response))) send(response, 404, '404 page not found\n');
     } catch (error) {
@@ -68,7 +71,7 @@ export class AgentEndpoints {
     }
   }
 
-  /** False for a path that isn't served. */
+  /** Returns false if the path is not served. */
   async #get({ pathname, searchParams }: URL, response: ServerResponse): Promise<boolean> {
     switch (pathname.length > 1 ? pathname.replace(/\/$/, '') : pathname) {
       case '/healthz':
@@ -170,7 +173,10 @@ function send(response: ServerResponse, status: number, text: string, type = 'te
   return true;
 }
 
-/** At the pace of the reader, and compressed for one that takes it, as Prometheus does: every pod has 26 kB. Throws where the reader leaves. */
+/**
+ * Streams metrics with backpressure, gzipped if the client accepts that, as Prometheus does: each pod adds 26 kB.
+ * Throws if the client disconnects.
+ */
 async function sendMetrics(response: ServerResponse, parts: Iterable<string>): Promise<true> {
   const isCompressed = /(^|[\s,])gzip\b/.test(String(response.req.headers['accept-encoding']));
   const source = Readable.from(parts);

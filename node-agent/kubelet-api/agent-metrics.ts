@@ -1,11 +1,11 @@
-/** `/metrics` and `/metrics/probes`: of the agent itself, named as the kubelet's. Pure. */
+/** Renders `/metrics` and `/metrics/probes`: the node agent's own metrics, under the kubelet's names. Pure. */
 import type { ProbeCount } from '../probes/probe-counts.js';
 import type { KnownPod } from './node-sample.js';
 import { type Family, type Labels, labelText, metricsText, type Point } from './prometheus-text.js';
 import type { DiskUsage } from '../cgroups/usage.js';
 import type { ClaimedVolume } from './volume-usage.js';
 
-/** Of the process that the agent runs in. */
+/** Statistics of the process that runs the node agent. */
 export interface ProcessFacts {
   readonly cpuSeconds: number;
   readonly memoryBytes: number;
@@ -51,7 +51,7 @@ function countsOf(pods: readonly KnownPod[]): [running: number, states: Readonly
   return [running, states];
 }
 
-/** Each claim once, however many pods use it. */
+/** Reports each claim once, even if several pods use it. */
 function volumeFamilies(volumes: readonly ClaimedVolume[]): Family[] {
   const claims = new Map(
     volumes.map(({ pod, claim, disk }) => {

@@ -1,4 +1,7 @@
-/** `/metrics/cadvisor`: names, labels and units are those that cAdvisor has inside a kubelet, so that dashboards and alerts made for it work. Pure. */
+/**
+ * Renders `/metrics/cadvisor`. Names, labels and units match the kubelet's embedded cAdvisor, so existing dashboards
+ * and alerts work. Pure.
+ */
 import type { Pod } from '../../schemas/meta/object.js';
 import { resourcesOf } from '../pod/container-spec.js';
 import { qosOf } from '../pod/oom-score.js';
@@ -12,10 +15,12 @@ import type { MachineFacts, NodeSample, PodSample } from './node-sample.js';
 import { type Family, familyText, type Labels, labelText, metricsText, type Point } from './prometheus-text.js';
 import { trafficFamilies } from './traffic-families.js';
 
-/** What a pod's waiting container is called here: the pod's network is counted there, as cAdvisor does it. */
+/**
+ * The image label of a pod's sandbox container. As in cAdvisor, the pod's network traffic is attributed to the sandbox.
+ */
 const SANDBOX_IMAGE = 'troupe/pause';
 
-/** In parts: a machine full of pods has many megabytes of it. */
+/** Yields the text in chunks, because a full node produces many megabytes. */
 export function* cadvisorMetrics(sample: NodeSample): Generator<string> {
   const rows = [
     rootOf(sample),
@@ -45,7 +50,7 @@ function familyOf({ hasTime = true, ...family }: MeasuredFamily, rows: readonly 
   return { name, help, type, points, timeMs: hasTime ? timeMs : undefined };
 }
 
-/** All rows have the same labels. */
+/** Gives every row the same label names; unset labels are empty. */
 const labelsOf = (labels: Labels): string =>
   labelText({ container: '', id: '', image: '', name: '', namespace: '', pod: '', ...labels });
 
@@ -58,16 +63,17 @@ const rowOf = ({ metadata: { name, namespace = '' } }: Pod, labels: Labels, meas
   measured,
 });
 
-/** Simulated machines have no cgroups, but ids that look alike. */
+/** Simulated machines have no cgroups, so they report cgroupfs-style ids. */
 const cgroupOf = (pod: Pod, { cgroupDriver }: MachineFacts): string =>
   podCgroupParent(cgroupDriver === 'none' ? 'cgroupfs' : cgroupDriver, qosOf(pod), pod.metadata.uid) ?? '';
 
 function containerLabels(pod: Pod, machine: MachineFacts, { id, name, ...state }: ContainerState): Labels {
-  const image = state.labels[runtimeLabels.image] || state.image; // As the pod had it, rather than an id.
+  // Prefer the image name from the pod spec to an image id.
+  const image = state.labels[runtimeLabels.image] || state.image;
   return { container: name, id: containerFolder(cgroupOf(pod, machine), id), image, name: id };
 }
 
-/** The pod's own, with an empty container name; its sandbox's; and one for each container. */
+/** Returns one row for the pod (with an empty container name), one for its sandbox and one per container. */
 function rowsOf({ pod, sandboxId, ...sample }: PodSample, { timeMs, machine }: NodeSample): Row[] {
   const cgroup = cgroupOf(pod, machine);
   const { usage, startedAtMs, network } = sample;

@@ -1,9 +1,9 @@
-/** cAdvisor's metrics of CPU, memory and processes. Pure. */
+/** cAdvisor's metric families for CPU, memory and processes. Pure. */
 import type { ContainerResources } from '../containers/container-runtime.js';
 import { constant, counter, detailed, gauge, type MeasuredFamily, type ReadDetails } from './measured-family.js';
 import type { MemoryDetails, UsageDetails } from '../cgroups/usage.js';
 
-/** Only of containers with a CPU limit. */
+/** Throttling is reported only for containers with a CPU limit. */
 const ofThrottling = (name: string, help: string, key: keyof UsageDetails['throttling']): MeasuredFamily =>
   counter(`cpu_cfs_${name}_total`, help, ({ usage, resources }) => {
     return resources?.cpuQuotaMicros ? usage?.details?.throttling[key] : undefined;
@@ -83,7 +83,7 @@ const others: readonly MeasuredFamily[] = [
   gauge(
     'threads',
     'Threads.',
-    detailed((all) => all.threads || undefined), // Nobody counts those of the whole machine.
+    detailed((all) => all.threads || undefined), // There is no count for the whole machine.
   ),
   constant('start_time_seconds', 'When it was started, since 1970.', ({ startedAtMs }) => {
     return startedAtMs === undefined ? undefined : seconds(startedAtMs);

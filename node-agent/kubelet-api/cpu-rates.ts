@@ -1,4 +1,4 @@
-/** How much CPU is used at the moment, by id: from totals that are looked at again and again. */
+/** Derives current CPU usage, per id, from successive samples of cumulative CPU time. */
 import type { Clock } from '../../runtime/process/clock.js';
 
 interface Look {
@@ -7,7 +7,7 @@ interface Look {
   readonly nanoCores: number | undefined;
 }
 
-/** Over less than this, a rate would say little. */
+/** A rate over a shorter interval would be too noisy. */
 const SPAN_MS = 1_000;
 
 export class CpuRates {
@@ -16,7 +16,10 @@ export class CpuRates {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Since the look before; undefined for what wasn't known a second ago. */
+  /**
+   * Returns the rate in nanocores since the previous sample, or undefined if the id was first seen less than a second
+   * ago.
+   */
   of(id: string, cpuSeconds: number): number | undefined {
     const atMs = this.clock.monotonic();
     const before = this.#looks.get(id);
@@ -27,7 +30,7 @@ export class CpuRates {
     return look.nanoCores;
   }
 
-  /** Those that nobody has asked for since the last time. */
+  /** Drops the ids that have not been sampled since the previous call. */
   forgetOthers(): void {
     this.#looks = this.#seen;
     this.#seen = new Map();

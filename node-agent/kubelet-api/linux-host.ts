@@ -1,4 +1,4 @@
-/** A real machine, as nodes/proxy reaches it. */
+/** Gives nodes/proxy requests access to a real machine. */
 import { connect } from 'node:net';
 import type { BusStream } from '../../bus/stream.js';
 import type { HostAccess } from '../node/node-streams.js';
@@ -10,7 +10,7 @@ const CONNECT_MS = 5_000;
 
 export class LinuxHost implements HostAccess {
   constructor(
-    /** The machine's own: what listens on the loopback only is nobody else's. */
+    /** The machine's IP address. Ports that listen only on the loopback must stay private to the machine. */
     private readonly address: string,
     private readonly dataFolder: string,
     private readonly engine: AskEngine,

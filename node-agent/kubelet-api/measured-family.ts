@@ -1,8 +1,10 @@
-/** A metric of the machine, its pods and containers: its name, and where its values come from. Pure. */
+/** Defines a metric family for the machine, pods and containers: its name and how to read its values. Pure. */
 import type { ContainerResources } from '../containers/container-runtime.js';
 import type { DiskUsage, NetworkTraffic, Usage, UsageDetails } from '../cgroups/usage.js';
 
-/** What is known of the machine, a pod, a sandbox or a container: each has another part of it. */
+/**
+ * The measurements of the machine, a pod, a sandbox or a container. Each kind sets a different subset of the fields.
+ */
 export interface Measured {
   readonly timeMs: number;
   readonly startedAtMs?: number;
@@ -10,11 +12,11 @@ export interface Measured {
   readonly resources?: ContainerResources;
   readonly network?: readonly NetworkTraffic[];
   readonly disk?: DiskUsage;
-  /** Of one that is gone. */
+  /** Set for a container that has already terminated. */
   readonly oomKills?: number;
 }
 
-/** One value, or one for each of further labels. */
+/** A single value, or one value per set of additional labels. */
 export type Values = number | undefined | readonly (readonly [labels: string, value: number])[];
 
 export interface MeasuredFamily {
@@ -22,7 +24,7 @@ export interface MeasuredFamily {
   readonly help: string;
   readonly type: 'counter' | 'gauge';
   values(measured: Measured): Values;
-  /** False for what doesn't change: it has the time of the scrape. */
+  /** False for constant values, which carry no timestamp and so get the time of the scrape. */
   readonly hasTime?: boolean;
 }
 

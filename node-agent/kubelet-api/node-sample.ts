@@ -1,4 +1,7 @@
-/** What a node and everything on it use at one time: the source of all statistics that the agent gives out. */
+/**
+ * Samples the usage of a node and all its pods at one point in time. The agent's usage statistics derive from these
+ * samples.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { qosOf } from '../pod/oom-score.js';
@@ -9,11 +12,11 @@ import type { ProbeCount } from '../probes/probe-counts.js';
 import { CpuRates } from './cpu-rates.js';
 import type { DiskUsage, MeteredContainer, MeteredPod, NetworkTraffic, Usage, UsageReader } from '../cgroups/usage.js';
 
-/** A pod as its agent knows it. */
+/** The node agent's view of a pod. */
 export interface KnownPod {
   readonly pod: Pod;
   readonly sandbox?: { readonly id: string } | undefined;
-  /** By the volumes' names. */
+  /** Keyed by volume name. */
   readonly volumePaths?: ReadonlyMap<string, string>;
   readonly probeCounts?: Iterable<ProbeCount>;
   status(): PodStatus;
@@ -24,13 +27,13 @@ export interface MachineFacts {
   readonly cgroupDriver: 'cgroupfs' | 'systemd' | 'none';
   readonly cpuCores: number;
   readonly memoryBytes: number;
-  /** What tells it from other machines, by Prometheus' labels. */
+  /** Prometheus labels that identify the machine. */
   readonly ids: Readonly<Record<string, string>>;
 }
 
 export interface Sampled {
   readonly usage: Usage;
-  /** Undefined until it has been looked at for a second. */
+  /** Undefined until two samples at least a second apart exist. */
   readonly cpuNanoCores: number | undefined;
   readonly startedAtMs: number;
 }
@@ -50,9 +53,9 @@ export interface NodeSample extends Sampled {
   readonly machine: MachineFacts;
   readonly disk: DiskUsage;
   readonly network: readonly NetworkTraffic[];
-  /** Those of which something runs. */
+  /** Pods with at least one running container. */
   readonly pods: readonly PodSample[];
-  /** Containers that ended because no memory was left, also of pods that wait to be started again. */
+  /** Containers that were OOM-killed, including those of pods that are waiting for a restart. */
   readonly oomKilled: readonly OomKilled[];
 }
 
@@ -63,11 +66,11 @@ interface OomKilled {
 
 interface RunningPod extends MeteredPod {
   readonly known: KnownPod;
-  /** The container that holds its network; empty where that isn't known. */
+  /** The container that owns the pod's network namespace. Empty if unknown. */
   readonly sandboxId: string;
 }
 
-/** Scrapes that come together share a sample. */
+/** Scrapes within this interval share a sample. */
 const FRESH_MS = 1_000;
 
 export class NodeSampler {
@@ -81,15 +84,15 @@ export class NodeSampler {
     this.#rates = new CpuRates(clock);
   }
 
-  /** As it is now, or was up to a second ago. */
+  /** Returns a sample that is at most one second old. */
   take(machine: MachineFacts, pods: Iterable<KnownPod>, withDetails: boolean): Promise<NodeSample> {
     const last = this.#last;
     const isFresh = last && this.clock.monotonic() - last.atMs < FRESH_MS;
     if (isFresh && (last.withDetails || !withDetails)) return last.sample;
     const all = Array.from(pods, (pod) => runningOf(pod, machine));
-    const before = last?.sample.catch(() => undefined) ?? Promise.resolve(); // One at a time.
+    const before = last?.sample.catch(() => undefined) ?? Promise.resolve(); // Take one sample at a time.
     const sample = before.then(() => this.#take(machine, all, withDetails));
-    const next = { sample, withDetails, atMs: Number.POSITIVE_INFINITY }; // Fresh while it is being taken.
+    const next = { sample, withDetails, atMs: Number.POSITIVE_INFINITY }; // A sample in progress counts as fresh.
     this.#last = next;
     const forget = () => {
       if (this.#last === next) this.#last = undefined;
@@ -135,7 +138,7 @@ export class NodeSampler {
   }
 }
 
-/** What of it can be measured. */
+/** Returns the measurable parts of a pod: its cgroup, sandbox and running containers. */
 export function runningOf(known: KnownPod, { cgroupDriver }: MachineFacts): RunningPod {
   const { pod } = known;
   const containers = namesOfContainers(pod).flatMap((name) => {
@@ -146,7 +149,7 @@ export function runningOf(known: KnownPod, { cgroupDriver }: MachineFacts): Runn
   return { known, pod, containers, cgroup, sandboxId: known.sandbox?.id ?? '' };
 }
 
-/** Of one that runs on, its cgroup counts what was killed in it. */
+/** Lists only exited containers. OOM kills inside a running container are counted by its cgroup. */
 function oomKilledOf(known: KnownPod): OomKilled[] {
   const seen = namesOfContainers(known.pod).map((name) => known.container(name));
   return seen

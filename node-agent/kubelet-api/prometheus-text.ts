@@ -1,7 +1,7 @@
-/** Prometheus' text form (0.0.4). Pure. */
+/** The Prometheus text exposition format (0.0.4). Pure. */
 export type Labels = Readonly<Record<string, string>>;
 
-/** `labels`: as `labelText` writes them. */
+/** `labels` is the output of `labelText`. */
 export interface Point {
   readonly labels: string;
   readonly value: number;
@@ -12,19 +12,19 @@ export interface Family {
   readonly help: string;
   readonly type: 'counter' | 'gauge';
   readonly points: readonly Point[];
-  /** When the values were measured; the time of the scrape where absent. */
+  /** When the values were measured. If absent, Prometheus uses the time of the scrape. */
   readonly timeMs?: number | undefined;
 }
 
 const escaped = (text: string) => text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
 
-/** `a="1",b="2"`. */
+/** Formats labels as `a="1",b="2"`. */
 export const labelText = (labels: Labels): string =>
   Object.entries(labels)
     .map(([name, value]) => `${name}="${escaped(value)}"`)
     .join(',');
 
-/** Empty for a family without a value. */
+/** Returns an empty string for a family without points. */
 export function familyText({ name, help, type, points, timeMs }: Family): string {
   if (points.length === 0) return '';
   const time = timeMs === undefined ? '' : ` ${timeMs}`;

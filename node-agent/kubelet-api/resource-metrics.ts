@@ -1,4 +1,4 @@
-/** `/metrics/resource`: what metrics-server reads. Pure. */
+/** Renders `/metrics/resource`, which metrics-server scrapes. Pure. */
 import type { NodeSample, PodSample, Sampled } from './node-sample.js';
 import { type Family, labelText, metricsText, type Point } from './prometheus-text.js';
 
@@ -9,7 +9,7 @@ const memory: Measure = ({ usage }) => usage.workingSetBytes;
 const swap: Measure = ({ usage }) => usage.swapBytes;
 const started: Measure = ({ startedAtMs }) => startedAtMs / 1000;
 
-/** Names and labels are the kubelet's. Usage has the time at which it was measured, as there. */
+/** Names and labels match the kubelet's. As in the kubelet, usage values carry the time of measurement. */
 export function resourceMetrics(sample: NodeSample): string {
   const { timeMs } = sample;
   const containers = pointsOf(

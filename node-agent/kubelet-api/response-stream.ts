@@ -1,9 +1,9 @@
-/** An HTTP response as the end of a BusStream: what is written to it is the body. */
+/** Adapts an HTTP response to a BusStream. Data written to the stream becomes the response body. */
 import type { ServerResponse } from 'node:http';
 import type { BusStream } from '../../bus/stream.js';
 import { StatusError } from '../../schemas/errors.js';
 
-/** An error before the first byte is the answer's status; a later one breaks the answer off. */
+/** An error before the first byte sets the response status. A later error aborts the response. */
 export function responseStream(response: ServerResponse): BusStream {
   const closed = new Promise<undefined>((resolve) => response.once('close', () => resolve(undefined)));
   return {

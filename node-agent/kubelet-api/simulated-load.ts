@@ -1,4 +1,7 @@
-/** What a simulated container seems to use: a steady part of what it asks for, or what annotations of its pod say. Pure. */
+/**
+ * Computes a simulated container's usage: a constant fraction of its requests, or the values in its pod's annotations.
+ * Pure.
+ */
 import { hashOf } from '../../runtime/snapshots/slots.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { isQuantity, milliOf, valueOf } from '../../schemas/meta/quantity.js';
@@ -11,16 +14,19 @@ export interface Load {
 }
 
 const MIB = 1024 ** 2;
-/** As if a container that asks for nothing had asked for this. */
+/** The requests assumed for a container that specifies none. */
 const SMALL = { cores: 0.02, memoryBytes: 64 * MIB };
-/** Of a machine without pods. */
+/** The load of a machine without pods. */
 export const idleLoad: Load = { cores: 0.1, memoryBytes: 512 * MIB };
 
 const PERIODS_PER_SECOND = 10;
 const BYTES_PER_SECOND = 2_000;
 const PACKETS_PER_SECOND = 10;
 
-/** `simulated.troupe.dev/cpu-usage: 500m`, `…/memory-usage: 100Mi`; never more than the container's limits. */
+/**
+ * Honors annotations such as `simulated.troupe.dev/cpu-usage: 500m` and `…/memory-usage: 100Mi`. The result is capped
+ * at the container's limits.
+ */
 export function loadOf({ metadata }: Pod, { state, spec }: MeteredContainer): Load {
   const { requests = {}, limits = {} } = spec.resources ?? {};
   const said = (name: string) => {

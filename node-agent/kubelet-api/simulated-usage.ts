@@ -1,4 +1,4 @@
-/** The usage of a simulated machine. Nothing is counted until somebody asks. */
+/** Reports the usage of a simulated machine. Values are computed only on request. */
 import type { Clock } from '../../runtime/process/clock.js';
 import { idleLoad, loadOf, sumOf, trafficOf, usageOf } from './simulated-load.js';
 import type { DiskUsage, MachineUsage, MeteredContainer, MeteredPod, PodUsage, UsageReader } from '../cgroups/usage.js';
@@ -21,7 +21,7 @@ const MACHINE = '';
 const startOf = ({ state }: MeteredContainer): number => state.startedAtMs ?? state.createdAtMs;
 
 export class SimulatedUsage implements UsageReader {
-  /** By the container's id. They only grow, also when an annotation changes what is used. */
+  /** CPU totals by container id. They never decrease, even if an annotation lowers the load. */
   readonly #totals = new Map<string, Total>();
   readonly #startedAtMs: number;
 

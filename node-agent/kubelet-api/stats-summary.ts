@@ -1,4 +1,4 @@
-/** `/stats/summary`: a node's sample in the kubelet's form (stats/v1alpha1 Summary). Pure. */
+/** Renders `/stats/summary`: a node sample in the kubelet's stats/v1alpha1 Summary format. Pure. */
 import { formatTime } from '../../schemas/meta/time.js';
 import type { ContainerSample, NodeSample, PodSample, Sampled } from './node-sample.js';
 import type { DiskUsage, NetworkTraffic } from '../cgroups/usage.js';
@@ -23,7 +23,7 @@ function fileSystem({ capacityBytes, availableBytes, inodes, inodesFree }: DiskU
   return { time, availableBytes, capacityBytes, usedBytes, inodesFree, inodes, inodesUsed: inodes - inodesFree };
 }
 
-/** The first interface stands for all, as in the kubelet; the others are listed. */
+/** As in the kubelet, the first interface's counters are inlined, and `interfaces` lists all of them. */
 function networkOf(all: readonly NetworkTraffic[], time: string): object {
   const interfaces = all.map(({ name, received, sent }) => ({
     name,
@@ -59,7 +59,7 @@ function podOf(sample: PodSample, volumes: readonly ClaimedVolume[], time: strin
   };
 }
 
-/** `volumes`: undefined for CPU and memory alone. */
+/** Omit `volumes` to report only CPU and memory. */
 export function statsSummary(nodeName: string, sample: NodeSample, volumes?: readonly ClaimedVolume[]): object {
   const time = formatTime(sample.timeMs);
   const disk = fileSystem(sample.disk, time);

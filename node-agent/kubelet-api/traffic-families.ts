@@ -1,4 +1,4 @@
-/** cAdvisor's metrics of disks and networks. Pure. */
+/** cAdvisor's metric families for disks and networks. Pure. */
 import { counter, detailed, gauge, type MeasuredFamily } from './measured-family.js';
 import type { DiskTraffic, DiskUsage, NetworkTraffic, PacketCounts } from '../cgroups/usage.js';
 

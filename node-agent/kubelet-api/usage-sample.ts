@@ -1,4 +1,4 @@
-/** A node's sample as its node-link wants it. Pure. */
+/** Converts a node sample to the compact form that the node-link expects. Pure. */
 import type { UsageSample, UsageTotals } from '../../schemas/messages/node-usage.js';
 import type { NodeSample, Sampled } from './node-sample.js';
 

@@ -1,4 +1,4 @@
-/** How full the volumes are that pods have claimed. */
+/** Measures the disk usage of the pods' persistent volumes. */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { KnownPod } from './node-sample.js';
@@ -15,11 +15,11 @@ interface Claimed extends Omit<ClaimedVolume, 'disk'> {
   readonly folder: string;
 }
 
-/** A file system whose server is away may never answer. */
+/** A network file system may hang forever if its server is unavailable. */
 const ANSWER_MS = 1_000;
 
 export class VolumeUsage {
-  /** By folder, as long as there is no answer. */
+  /** Pending queries by directory, so that a hung file system is queried only once. */
   readonly #asked = new Map<string, Promise<DiskUsage | undefined>>();
 
   constructor(
@@ -27,7 +27,7 @@ export class VolumeUsage {
     private readonly clock: Clock,
   ) {}
 
-  /** Without those that don't answer. */
+  /** Omits volumes that fail or do not respond in time. */
   async of(pods: Iterable<KnownPod>): Promise<ClaimedVolume[]> {
     const all = await Promise.all(
       Array.from(pods, claimedBy)
@@ -54,7 +54,7 @@ export class VolumeUsage {
   }
 }
 
-/** Nobody but its pod knows how full a block device is. */
+/** Lists a pod's claimed volumes, except raw block devices: only the pod knows how full those are. */
 function claimedBy({ pod, volumePaths }: KnownPod): Claimed[] {
   const devices = new Set(
     pod.spec.containers.flatMap(({ volumeDevices = [] }) => volumeDevices.map(({ name }) => name)),

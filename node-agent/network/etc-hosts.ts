@@ -1,7 +1,7 @@
 /** The content of a pod's /etc/hosts, byte for byte what the kubelet writes. Pure. */
 import type { Pod } from '../../schemas/meta/object.js';
 
-/** `domain` is empty for a pod in none. `hostFile`: the machine's own, for pods on its network. */
+/** `domain` is empty if the pod has none. `hostFile` is the machine's /etc/hosts, passed for host-network pods. */
 export function etcHosts(
   pod: Pod,
   ips: readonly string[],

@@ -1,25 +1,30 @@
-/** Docker and firewalls let a machine drop what it passes on for others. Every table has to agree, so pods need a word in theirs. */
+/**
+ * Adds iptables rules that accept forwarded pod traffic. Docker and firewalls drop forwarded packets by default, and a
+ * packet must be accepted by every table, so Troupe's own nftables rules are not enough.
+ */
 import { programPath, runProgram } from './machine-program.js';
 
-/** Docker asks this chain first, and never changes it. */
+/** Docker evaluates DOCKER-USER first and never modifies it. */
 const CHAINS = ['DOCKER-USER', 'FORWARD'];
 
-/** One program for each family of addresses. */
+/** Each address family has its own executable. */
 type Tables = 'iptables' | 'ip6tables';
 
 type Rules = readonly (readonly string[])[];
 
 const rulesOf = (pods: string): Rules => ['-s', '-d'].map((side) => [side, pods, '-j', 'ACCEPT']);
 
-/** What comes and goes there is pods' alone, also of other machines that reach each other by this one. */
+/**
+ * Accepts all traffic on an interface that carries only pod traffic, including traffic relayed between other machines.
+ */
 const rulesOfInterface = (device: string): Rules => ['-i', '-o'].map((side) => [side, device, '-j', 'ACCEPT']);
 
-/** Repeatable. A machine without iptables has nobody who drops by it. */
+/** Idempotent. Does nothing if iptables is not installed, since no iptables rule can then drop packets. */
 export const letPodsPass = (pods: string, program: Tables = 'iptables'): Promise<void> => add(program, rulesOf(pods));
 export const letPodsPassNoMore = (pods: string, program: Tables = 'iptables'): Promise<void> =>
   remove(program, rulesOf(pods));
 
-/** Repeatable, as the others. */
+/** Idempotent. */
 export async function letInterfacePass(device: string): Promise<void> {
   for (const program of ['iptables', 'ip6tables'] as const) await add(program, rulesOfInterface(device));
 }
@@ -43,7 +48,7 @@ async function remove(program: Tables, rules: Rules): Promise<void> {
   for (const rule of rules) for (const chain of CHAINS) await change(program, '-D', chain, rule);
 }
 
-/** `-w`: others may change rules just now. */
+/** `-w` waits for the lock, because other processes may be changing rules. */
 const change = (program: Tables, verb: string, chain: string, rule: readonly string[]): Promise<boolean> =>
   runProgram(program, ['-w', verb, chain, ...rule]).then(
     () => true,

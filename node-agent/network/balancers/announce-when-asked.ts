@@ -1,4 +1,4 @@
-/** Most clusters have no addresses of their own for load balancers: what answers for them is loaded once one does. */
+/** Loads the announcer of load balancer addresses once a Service needs it. Most clusters have no such addresses. */
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { AnnouncingParts } from './announced-addresses.js';
 

@@ -1,6 +1,7 @@
 /**
- * Answers for addresses of load balancers on the local network, as the control plane asks this node to. The machine has each for some seconds only, and again after each heartbeat
- * that was answered: so the kernel takes it back from a machine that is cut off, or whose agent has ended, before another node gets it.
+ * Announces the load balancer addresses that the control plane assigns to this node on the local network. Each address
+ * is added with a lifetime of a few seconds and renewed after every acknowledged heartbeat. If the machine is
+ * partitioned or its agent exits, the kernel therefore removes the address before another node takes it over.
  */
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../../runtime/process/clock.js';
@@ -23,12 +24,12 @@ export class AnnouncedAddresses {
   readonly #services: HeardFeed<ServiceItem>;
   /** Address → its interface. */
   readonly #held = new Map<string, string>();
-  /** Address → since when this node is to have it. */
+  /** Address → when it was assigned to this node. */
   readonly #askedMs = new Map<string, number>();
-  /** When the last heartbeat was sent that was answered. */
+  /** When the last acknowledged heartbeat was sent. */
   #sentMs = Number.NEGATIVE_INFINITY;
   #working: Promise<void> = Promise.resolve();
-  /** There is none on a node that answers for nothing. */
+  /** Undefined while the node announces no address. */
   #leased: LeasedAddresses | undefined;
 
   constructor(private readonly parts: AnnouncingParts) {
@@ -71,7 +72,10 @@ export class AnnouncedAddresses {
     return leased;
   }
 
-  /** Those that this node may have now. One that another has had must have run out there. */
+  /**
+   * Returns the addresses that this node may hold now. An address taken over from another node is included only once
+   * its lease there has expired.
+   */
   #wanted(): ReadonlySet<string> {
     const now = this.parts.clock.monotonic();
     const asked = new Map<string, boolean>();
@@ -99,7 +103,7 @@ const interfaces = () =>
 
 const deviceWith = (address: string): string | undefined => interfaces().find((one) => one.address === address)?.device;
 
-/** The one on whose network the address is, else that of the machine's own address. */
+/** Returns the interface whose subnet contains the address, or else the one with the machine's own address. */
 function deviceFor(address: string, machine: readonly string[]): string | undefined {
   const ip = parseIp(address)!;
   const isBeside = (cidr: string | null) => {

@@ -1,4 +1,4 @@
-/** Ports of the machine by nftables. They stay open while the agent is away. */
+/** Implements hostPorts with nftables. The ports stay open while the agent is down. */
 import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
@@ -12,12 +12,12 @@ import { listeningPorts } from '../services/listening-ports.js';
 import { endStaleFlows } from '../services/stale-flows.js';
 import { addressesOf, hostIpOf, portTableText } from './port-table.js';
 
-/** A firewall that is loaded anew may remove the rules. */
+/** The rules are reloaded periodically, because a firewall reload may remove them. */
 const AGAIN_MS = 30_000;
 
 export class NftHostPorts implements HostPorts {
   readonly #open = new Map<string, OpenPorts>();
-  /** What an earlier agent has left is not known. */
+  /** Starts as false, because a previous agent may have left unknown rules. */
   #isLoaded = false;
   #working: Promise<void> = Promise.resolve();
   #again: Timer | undefined;
@@ -39,7 +39,7 @@ export class NftHostPorts implements HostPorts {
     }
   }
 
-  /** A sandbox never changes its ports. */
+  /** A sandbox's ports never change, so only a new sandbox requires a reload. */
   open(sandbox: string, ports: OpenPorts): void {
     if (!this.#open.has(sandbox)) this.#isLoaded = false;
     this.#open.set(sandbox, ports);
@@ -57,7 +57,7 @@ export class NftHostPorts implements HostPorts {
     return applied;
   }
 
-  /** The rules stay as they are. */
+  /** Leaves the rules in place. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#working;
@@ -87,7 +87,9 @@ export class NftHostPorts implements HostPorts {
 const machineAddresses = (): readonly string[] =>
   Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
 
-/** A pod that ends meanwhile takes its interface along. */
+/**
+ * Enables route_localnet on the pods' interfaces. Errors are ignored: an interface disappears when its pod terminates.
+ */
 async function letLocalhostReach(open: readonly OpenPorts[]): Promise<void> {
   const pods = new Set(open.map(({ addresses }) => `${addresses[0]}/32`));
   for (const { device, range } of await machineRoutes())

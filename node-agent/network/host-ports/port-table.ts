@@ -1,10 +1,15 @@
-/** The table of nftables that leads from ports of the machine to its pods. A machine has few, so each is a rule. Pure. */
+/**
+ * Renders the nftables table that forwards hostPorts to pods. A machine has few hostPorts, so each gets its own rule.
+ * Pure.
+ */
 import { ipText, parseIp } from '../../../schemas/go/ip-address.js';
 import type { PortMapping } from '../../containers/container-runtime.js';
 import type { OpenPorts } from '../../containers/host-ports.js';
 import { digitOf, ruleFamilies } from '../services/rule-families.js';
 
-/** As nftables reads it; '' for none, and undefined where it is no address. Kubernetes stores any text there. */
+/**
+ * Returns the hostIP in nftables syntax: '' if unset, undefined if invalid. Kubernetes accepts any text in this field.
+ */
 export function hostIpOf({ hostIP = '' }: PortMapping): string | undefined {
   const address = parseIp(hostIP);
   return hostIP === '' ? '' : address && ipText(address);
@@ -12,7 +17,7 @@ export function hostIpOf({ hostIP = '' }: PortMapping): string | undefined {
 
 const isEverywhere = (hostIP: string): boolean => ['', '0.0.0.0', '::'].includes(hostIP);
 
-/** Those at which the port is open, on a machine that has `all`. */
+/** Returns the addresses on which the port is open. `all` lists the machine's addresses. */
 export function addressesOf(port: PortMapping, all: readonly string[]): readonly string[] {
   const hostIP = hostIpOf(port);
   if (hostIP === undefined) return [];
@@ -28,8 +33,9 @@ function rulesOf(port: PortMapping, address: string): readonly string[] {
 }
 
 /**
- * Services come first. Of two sandboxes with one port the later has it, since the other is its predecessor. The kernel leads 127.0.0.1 only to interfaces that may speak of it, so
- * what pods say to it themselves is dropped; it never leads ::1.
+ * Service rules take precedence. If two sandboxes claim a port, the newer one wins, because it replaces the older.
+ * Forwarding 127.0.0.1 requires route_localnet on the pod's interface, so packets that pods themselves send to
+ * 127.0.0.0/8 are dropped. The kernel never forwards ::1.
  */
 export function portTableText(table: string, open: readonly OpenPorts[]): string {
   const rules = open
