@@ -37,13 +37,19 @@ async function main(argv: readonly string[]): Promise<void> {
   try {
     // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
-    else await (await commandFor(word, rest[0])).parseAsync(words, { from: 'user' });
+    else await run(await commandFor(word, rest[0]), words);
   } catch (error) {
     process.stderr.write(
       `troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}\n`,
     );
     process.exitCode = 1;
   }
+}
+
+async function run(program: Command, words: readonly string[]): Promise<void> {
+  const hasConfig = words.some((word) => /^--config(=|$)/.test(word));
+  const expanded = hasConfig ? (await import('./config-file.js')).expandConfigFile(program, words) : words;
+  await program.parseAsync(expanded, { from: 'user' });
 }
 
 /** Throws for an unknown command, which commander would otherwise pass to `up` as an argument. */

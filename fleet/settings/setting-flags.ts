@@ -52,6 +52,8 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--allow-chaos': 'a fleet never accepts injected faults',
   '--demo': 'the demo runs with `troupe up`; in a fleet, apply deploy/examples/hello.yaml',
   '--detach': 'a fleet always runs in the background',
+  '--no-detach': 'a fleet always runs in the background',
+  '--config': 'only `troupe init` and `troupe join` read a configuration file; pass the settings as flags',
   '--yes': 'a fleet installs missing packages without asking; --dry-run lists them',
   '--kubeconfig-merge': 'only `troupe init` merges the kubeconfig',
 };

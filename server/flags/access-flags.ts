@@ -28,7 +28,8 @@ export function withAdmissionFlags(command: Command): Command {
     );
 }
 
-const collectValues = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
+/** The parser of a repeatable flag. */
+export const collectValues = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
 
 /** Adds the flags of processes that issue tokens to pods or users. */
 export function withTokenFlags(command: Command): Command {

@@ -39,11 +39,19 @@ const ingressProxyHelp =
   'Run the ingress proxy for Ingresses and Gateways (default: as at the last start; on in a new cluster)';
 const rebalanceHelp = 'Evict pods from overloaded or no longer eligible nodes when a better node has room';
 
+/** The file is read by cli/config-file.ts. */
+export const configOption = (): Option =>
+  new Option(
+    '--config <file>',
+    'YAML file with flag names as keys; flags override it (see docs/install/configuration.md)',
+  );
+
 /** Defines `up` without an action. */
 export function defineUp(program: Command): Command {
   const up = program
     .command('up', { isDefault: true })
     .description('Start a single-node cluster, or attach to the one running in the data directory')
+    .addOption(configOption())
     .option('--data <dir>', 'Data directory for state, certificates and the kubeconfig', parseDirectory, './.troupe')
     .option(
       '--api <host:port>',
@@ -85,6 +93,7 @@ export function defineUp(program: Command): Command {
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
     .addOption(new Option('--edge <switch>', ingressProxyHelp).choices(['on', 'off']))
     .option('-d, --detach', 'Run the cluster in the background, and return once it is ready')
+    .option('--no-detach', 'Run in the foreground, even if the configuration file sets detach')
     .option('--kubeconfig-merge', 'Add the cluster to your kubeconfig ($KUBECONFIG or ~/.kube/config)')
     .addHelpText(
       'after',
@@ -111,6 +120,7 @@ function authorizationOption(more = ''): Option {
 /** Adds the flags that every process of a multi-process cluster has. Node agents do not use the store. */
 function withClusterFlags(command: Command, usesStore: boolean): Command {
   command
+    .addOption(configOption())
     .requiredOption('--bus <url>', 'Comma-separated NATS URLs: nats://[USER@]HOST:4222')
     .option('--cluster <name>', 'Cluster name in NATS and Redis', 'troupe')
     .option(

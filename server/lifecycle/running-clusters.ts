@@ -2,7 +2,7 @@
  * Finds the clusters running on this machine by scanning processes, so that no registry has to be maintained. Only
  * clusters whose data directory the user can read are found.
  */
-import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { openSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { type RunFile, runningCluster } from '../process/run-file.js';
 
@@ -55,11 +55,36 @@ function pidsIn(processes: string): string[] {
  */
 function dataDirectoriesOf(entry: string): string[] {
   try {
-    const data = parseDataFlag(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
-    return data === undefined ? [] : [path.resolve(readlinkSync(path.join(entry, 'cwd')), data)];
+    const line = readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1);
+    const data = parseDataFlag(line);
+    if (data === undefined) return [];
+    const has = (flag: string) => line.some((word) => word.split('=')[0] === flag);
+    if (has('--config') && !has('--data')) return openDataDirectories(entry);
+    return [path.resolve(readlinkSync(path.join(entry, 'cwd')), data)];
   } catch {
     return [];
   }
+}
+
+/**
+ * Keeps the data directory open until this process exits, so that it is found when only a configuration file names it.
+ * That file is not a reliable source, because it may have been edited or removed since the start.
+ */
+export function holdDataDirectoryOpen(directory: string): void {
+  openSync(directory, 'r');
+}
+
+function openDataDirectories(entry: string): string[] {
+  const files = readdirSync(path.join(entry, 'fd')).flatMap((descriptor) => {
+    try {
+      const file = readlinkSync(path.join(entry, 'fd', descriptor));
+      return path.isAbsolute(file) ? [file] : [];
+    } catch {
+      return []; // It has just been closed.
+    }
+  });
+  const pid = Number(path.basename(entry));
+  return files.filter((file) => runningCluster(file)?.pid === pid);
 }
 
 /** Returns the data directory of a `troupe up` command line, or undefined for any other command. */

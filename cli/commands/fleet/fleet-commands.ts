@@ -5,6 +5,7 @@ import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { examples } from '../../../server/process/command-line.js';
 import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
+import { configOption } from '../../../server/flags/process-flags.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
@@ -15,7 +16,9 @@ const usesMax = 1_000;
 
 export function addFleet(program: Command): void {
   const api = processCommands().up.options.find(({ long }) => long === '--api')!;
-  const init = withCertificateYears(withVirtualIpFlags(withSetupFlags(program.command('init'))))
+  const init = withCertificateYears(
+    withVirtualIpFlags(withSetupFlags(program.command('init').addOption(configOption()))),
+  )
     .description('Create a multi-node cluster on this machine and print the join command')
     .option('--cluster <name>', 'Cluster name', 'troupe')
     .option('--from <dir>', 'Import the stopped `troupe up` cluster in this data directory', parseAbsolutePath)
@@ -28,7 +31,7 @@ export function addFleet(program: Command): void {
         ? (await import('../../../fleet/install/init.js')).init(options)
         : (await import('../../../fleet/move-in/move-in.js')).migrateToFleet(options.from, options),
     );
-  withSettings(withSetupFlags(program.command('join')), ({ flag }) => isNodeSetting(flag))
+  withSettings(withSetupFlags(program.command('join').addOption(configOption())), ({ flag }) => isNodeSetting(flag))
     .description('Join this machine to a cluster')
     .argument('<token>', 'Join token, printed by `troupe init` or `troupe machines token`')
     .action(async (token, options) => (await import('../../../fleet/install/join.js')).join(token, options));

@@ -28,7 +28,9 @@ export async function startDetached(dataFolder: string, logName: string, progres
 function spawnUntilReady(log: string): Promise<number | undefined> {
   // Append mode lets the file be truncated for rotation while the process writes to it.
   const output = openSync(log, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
-  const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d');
+  const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d' && word !== '--');
+  // The configuration file may set `detach` too.
+  line.push('--no-detach');
   const child = spawn(process.execPath, [...process.execArgv, ...line], {
     detached: true,
     stdio: ['ignore', output, output, 'ipc'],

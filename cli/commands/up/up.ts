@@ -23,9 +23,11 @@ import { removeRunFile, runningCluster, writeRunFile } from '../../../server/pro
 import { parseServiceRangeFlag } from '../../../server/control-plane/service-ranges.js';
 import { effectiveFlags } from './start-flags.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
+import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 
 export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag {
+  readonly config?: string;
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
   readonly demo: boolean;
@@ -70,6 +72,7 @@ export async function up(options: UpOptions): Promise<void> {
   if (options.detach)
     return (await import('./detached-start.js')).startDetached(dataFolder, running ? 'demo.log' : 'up.log', progress);
   const isNew = createDataDirectory(dataFolder);
+  if (options.config !== undefined) holdDataDirectoryOpen(dataFolder);
   try {
     await startInForeground(options, dataFolder, scheduler, progress);
   } catch (error) {

@@ -40,3 +40,18 @@ test('a cluster is found by its process, as often as it is attached to, and othe
   t.is(found[0]!.run.pid, process.pid);
   t.deepEqual(runningClusters('/nowhere'), []);
 });
+
+test('a cluster whose data directory is set in a configuration file is found by its open files', (t) => {
+  const data = mkdtempSync(path.join(tmpdir(), 'troupe-proc-'));
+  t.teardown(() => rmSync(data, { recursive: true }));
+  writeRunFile(data, { url: 'https://127.0.0.1:6443', runtime: 'simulated' });
+  const entry = path.join(data, 'proc', String(process.pid));
+  mkdirSync(path.join(entry, 'fd'), { recursive: true });
+  writeFileSync(path.join(entry, 'cmdline'), 'node\0bundle/main.js\0up\0--config\0removed.yaml\0');
+  for (const [descriptor, file] of ['/dev/null', 'socket:[1]', data].entries())
+    symlinkSync(file, path.join(entry, 'fd', String(descriptor)));
+  t.deepEqual(
+    runningClusters(path.join(data, 'proc')).map(({ folder }) => folder),
+    [data],
+  );
+});
