@@ -46,7 +46,7 @@ export class SystemClock implements Clock {
   after(ms: number, fn: () => void): Timer {
     let timeout: NodeJS.Timeout;
     const wait = (leftMs: number) => {
-      const stepMs = Math.min(leftMs, TIMEOUT_MS_MAX);
+      const stepMs = Math.min(Math.max(leftMs, 0), TIMEOUT_MS_MAX);
       timeout = setTimeout(() => (leftMs > stepMs ? wait(leftMs - stepMs) : fn()), stepMs);
       timeout.unref();
     };

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
 import { makeServerImages, whyNoServers } from '../conformance/charts/server-images.js';
@@ -19,6 +19,9 @@ import { root } from '../harness/source-rules.js';
 const kubectl = findKubectl();
 const whyNoKubectl = kubectl.binary === undefined ? kubectl.why : undefined;
 const haproxy = findServer('haproxy');
+
+const SCRIPT_TIMEOUT_MS = 4 * 60_000;
+const STOP_TIMEOUT_MS = 60_000;
 
 /** Removes the clusters that a failed script leaves behind. Detached clusters are not in its process group. */
 const cleanUp = `trap 'for data in .troupe .troupe-large; do
@@ -44,14 +47,26 @@ async function run(t: ExecutionContext, script: string, machine?: OwnMachine): P
   const shell = spawn(command!, args, { cwd: directory, env, detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
   const kill = () => signalGroup(shell.pid!, 'SIGKILL');
   process.once('exit', kill);
-  const output = text(shell.stdout);
-  const [code] = await once(shell, 'exit');
+  let printed = '';
+  shell.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+    printed += chunk;
+  });
+  const closed = once(shell, 'close'); // Resolves when the last background job has exited.
+  const finished = await within(SCRIPT_TIMEOUT_MS, once(shell, 'exit'));
   signalGroup(shell.pid!, 'SIGTERM');
-  const printed = await output; // Resolves when the last background job has exited.
+  const stopped = await within(STOP_TIMEOUT_MS, closed);
+  kill();
+  shell.stdout.destroy();
   process.off('exit', kill);
-  t.is(code, 0, printed);
+  t.true(finished, `The script timed out:\n${printed}`);
+  t.true(stopped, `The script's processes did not exit after SIGTERM:\n${printed}`);
+  t.is(shell.exitCode, 0, printed);
   return printed;
 }
+
+/** Returns whether `event` happens before the timeout. */
+const within = (timeoutMs: number, event: Promise<unknown>): Promise<boolean> =>
+  Promise.race([event.then(() => true), sleep(timeoutMs, false, { ref: false })]);
 
 function signalGroup(group: number, signal: NodeJS.Signals): void {
   try {
@@ -84,7 +99,9 @@ unless(whyNoTutorial, onOwnMachine)("the tutorial's database keeps its data, and
 });
 
 unless(whyNoKubectl, onOwnMachine)('one node is installed, shared, restored and uninstalled', async (t, machine) => {
-  const [backUp, restore] = scriptOf('operations/backup-and-restore.md').split(/(?<=troupe up --detach\n)/);
+  const [backUp, restore, deleteOldStore] = scriptOf('operations/backup-and-restore.md').split(
+    /(?<=troupe up --detach\n)/,
+  );
   const script = [
     scriptOf('install/single-node.md'),
     scriptOf('security/rbac.md'),
@@ -94,6 +111,7 @@ unless(whyNoKubectl, onOwnMachine)('one node is installed, shared, restored and 
     'kubectl delete configmap kept',
     restore,
     'kubectl get configmap kept',
+    deleteOldStore,
     scriptOf('install/uninstall.md'),
     'test ! -e .troupe',
   ];

@@ -8,6 +8,7 @@ if [ ! -s "$PGDATA/PG_VERSION" ]; then
   initdb --username=postgres --pwfile=/tmp/password --auth-local=trust --auth-host=scram-sha-256 --encoding=UTF8 --locale=C
   rm /tmp/password
   echo 'host all all all scram-sha-256' >> "$PGDATA/pg_hba.conf"
+  echo "listen_addresses = '*'" >> "$PGDATA/postgresql.conf"
   pg_ctl --wait --options="-c listen_addresses=''" start
   createdb --username=postgres "$POSTGRES_DB"
   for script in /docker-entrypoint-initdb.d/*.sql; do
