@@ -1,4 +1,4 @@
-/** What a machine needs so that its pods have IPv6 beside IPv4. */
+/** Configures a machine for dual-stack pods. */
 import { readFileSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -8,20 +8,21 @@ import type { PodsPlace } from './services/rule-table.js';
 
 const SETTINGS = '/proc/sys/net/ipv6/conf';
 
-/** Also false where somebody has switched it off: Services and the machine's end of pods' network are at `lo`. */
+/** Also false if IPv6 is disabled on `lo`, which carries the Service route and the pods' gateway address. */
 export function hasIpv6(): boolean {
   try {
     return readFileSync(path.join(SETTINGS, 'lo', 'disable_ipv6'), 'utf8').trim() === '0';
   } catch {
-    return false; // The kernel doesn't know it.
+    return false; // The kernel has no IPv6 support.
   }
 }
 
-/** Repeatable. Throws where the machine has no IPv6. */
+/** Idempotent. Throws if the machine has no IPv6. */
 export async function prepareIpv6({ pods, services, gateway }: PodsPlace): Promise<void> {
   if (!hasIpv6()) throw new Error('this machine has no IPv6, and the Services of the cluster have');
   await passOn();
-  // What no rule takes up is for the machine itself, which refuses it: to lead it nowhere, as for IPv4, would keep the machine's own programs from beginning.
+  // A local route delivers Service traffic that no rule matches to the machine itself, which rejects it. With a plain
+  // route to `lo`, as for IPv4, local processes could not open connections to Services.
   const commands = [
     `addr replace ${gateway}/128 dev lo nodad`,
     `route replace local ${services} dev lo src ${gateway}`,
@@ -30,7 +31,10 @@ export async function prepareIpv6({ pods, services, gateway }: PodsPlace): Promi
   await letPodsPass(pods, 'ip6tables');
 }
 
-/** A machine that passes packets on hears no router any more, unless each of its interfaces is told to: it would lose its own way out. */
+/**
+ * Enables IPv6 forwarding. A forwarding machine ignores router advertisements and would lose its default route, so
+ * accept_ra is first set to 2 on every interface that accepts them.
+ */
 async function passOn(): Promise<void> {
   const setting = path.join(SETTINGS, 'all', 'forwarding');
   if ((await readFile(setting, 'utf8')).trim() === '1') return;

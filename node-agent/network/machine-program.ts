@@ -1,4 +1,7 @@
-/** Runs programs of the machine that change its network. They stand where not every shell looks for them, and on the PATH that npm sets `nft` is a tool for JavaScript. */
+/**
+ * Runs the system's networking tools. They are looked up in fixed directories, because PATH may lack the sbin
+ * directories, and on npm's PATH `nft` is an unrelated JavaScript tool.
+ */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -8,13 +11,13 @@ const FOLDERS = ['/usr/sbin', '/sbin', '/usr/local/sbin', '/usr/bin', '/bin'];
 const DEADLINE_MS = 20_000;
 const OUTPUT_BYTES_MAX = 16 * 1_024 * 1_024;
 
-/** Its whole path; undefined where it isn't installed. */
+/** Returns an executable's absolute path, or undefined if it is not installed. */
 export const programPath = (name: string): string | undefined =>
   FOLDERS.map((folder) => path.join(folder, name)).find((file) => existsSync(file));
 
 /**
- * `input`: in pieces where it is long, each made when the program has read the last one. Answers what it printed. Rejects with its own words, in English; `code` is ENOENT where it
- * isn't installed.
+ * Runs an executable and resolves with its stdout. Pass long `input` as an iterable, which is consumed as the process
+ * reads it. Rejects with the process's stderr (in the C locale); `code` is ENOENT if the executable is not installed.
  */
 export function runProgram(
   name: string,
@@ -28,8 +31,8 @@ export function runProgram(
       if (error) reject(Object.assign(new Error(`${name}: ${stderr.trim() || error.message}`), { code: error.code }));
       else resolve(stdout);
     });
-    child.stdin?.on('error', () => {}); // It has ended before it read everything: its exit says why.
-    const pieces = Readable.from(input).on('error', () => child.kill()); // It must not take half of it for all.
+    child.stdin?.on('error', () => {}); // The process exited before reading all input; its exit reports the error.
+    const pieces = Readable.from(input).on('error', () => child.kill()); // Partial input must not pass for complete.
     if (child.stdin) pieces.pipe(child.stdin);
   });
 }

@@ -1,4 +1,7 @@
-/** The networks that a machine knows, as the kernel lists them: in `/proc/net/route`, with addresses as little-endian hexadecimal numbers, and in `/proc/net/ipv6_route`. */
+/**
+ * Reads the machine's routes from `/proc/net/route`, which has addresses in little-endian hexadecimal, and parses
+ * `/proc/net/ipv6_route`.
+ */
 import { readFile } from 'node:fs/promises';
 import { type IpRange, ipRangeText, overlaps } from '../../schemas/go/ip-address.js';
 
@@ -7,21 +10,24 @@ export interface MachineRoute {
   readonly range: IpRange;
 }
 
-/** Those of IPv4. A system that has no such file has none. */
+/** Returns the IPv4 routes, or none on a system without `/proc/net/route`. */
 export const machineRoutes = async (): Promise<MachineRoute[]> =>
   routesOf(await readFile('/proc/net/route', 'utf8').catch(() => ''));
 
-/** Routes to `lo` are those of clusters' Services, and several clusters may have the same. */
+/** Excludes routes to `lo`: those are Service ranges, which several clusters may share. */
 export const ownNetworks = (routes: readonly MachineRoute[]): readonly MachineRoute[] =>
   routes.filter(({ device }) => device !== 'lo');
 
-/** `10.100.0.0/16 at eth1`: a network that has addresses of this range. */
+/** Describes a network of the machine that overlaps the range, such as `10.100.0.0/16 at eth1`. */
 export function networkInTheWay(range: IpRange, routes: readonly MachineRoute[]): string | undefined {
   const other = ownNetworks(routes).find((route) => overlaps(route.range, range));
   return other && `${ipRangeText(other.range)} at ${other.device}`;
 }
 
-/** Without default routes, also those that a VPN sets as two halves: these lead everywhere, and so say nothing about a network. */
+/**
+ * Parses the IPv4 routing table. Skips default routes, including the two /1 halves that VPNs install, because they
+ * identify no particular network.
+ */
 export function routesOf(table: string): MachineRoute[] {
   return table
     .split('\n')
@@ -34,7 +40,7 @@ export function routesOf(table: string): MachineRoute[] {
     });
 }
 
-/** The same of IPv6; routes to single addresses of the machine itself are among them. */
+/** Parses the IPv6 routing table. The result includes host routes to the machine's own addresses. */
 export function routes6Of(table: string): MachineRoute[] {
   return table.split('\n').flatMap((line) => {
     const [destination, length, ...others] = line.trim().split(/\s+/);

@@ -1,4 +1,4 @@
-/** Takes from the machine what one cluster has set up for its pods' network. Their interfaces go with them. */
+/** Removes one cluster's pod network configuration from the machine. Pod interfaces disappear with their pods. */
 import { existsSync } from 'node:fs';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { programPath, runProgram } from './machine-program.js';
@@ -6,12 +6,12 @@ import { type RangesOfPods, rangesOfPods, removeRange, removeTunnels } from './m
 import { policyTableOf, portTableOf, tableOf } from './node-network.js';
 import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
 
-/** Those that it has had here. */
+/** The ranges that the cluster used on this machine. */
 export interface UsedRanges extends RangesOfPods {
   readonly services: string;
 }
 
-/** Repeatable; what is gone already is no error. */
+/** Idempotent. */
 export async function removeNetwork(clusterId: string, used: UsedRanges): Promise<void> {
   const { pods, services, services6 } = used;
   if (!parseIpRange(pods) || !programPath('nft') || !programPath('ip')) return;
@@ -21,7 +21,7 @@ export async function removeNetwork(clusterId: string, used: UsedRanges): Promis
     await runProgram('nft', ['delete', 'table', 'inet', name]).catch(ignored);
   for (const range of rangesOfPods(clusterId, used)) await removeRange(clusterId, range);
   await removeTunnels(clusterId);
-  // Another cluster may need the routes.
+  // Another cluster on this machine may use the same Service routes.
   const tables = await runProgram('nft', ['list', 'tables']).catch(() => '');
   const others = await Promise.all(
     [...tables.matchAll(/^table inet (troupe-\S+)/gm)].map(([, name]) => rangesIn(name!)),
@@ -32,7 +32,7 @@ export async function removeNetwork(clusterId: string, used: UsedRanges): Promis
     await runProgram('ip', ['-6', 'route', 'del', 'local', services6, 'dev', 'lo']).catch(ignored);
 }
 
-/** The words of a table's sets of Services' addresses; those of policies and ports have none. */
+/** Returns the tokens in a table's Service range sets. Policy and hostPort tables have no such sets. */
 async function rangesIn(table: string): Promise<readonly string[]> {
   const listed = (set: string) => runProgram('nft', ['list', 'set', 'inet', table, set]).catch(() => '');
   return (await Promise.all(['services4', 'services6'].map(listed))).join(' ').split(/\s+/);

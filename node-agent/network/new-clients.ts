@@ -1,13 +1,16 @@
 /**
- * Whether new connections still come to a pod that is about to end. Other nodes hear of that a moment later than its own, or much later where their agent is just being started again:
- * a program that ends at once would refuse their clients. Nobody is asked, so it costs the same in a cluster of any size.
+ * Detects whether a terminating pod still receives new connections. Other nodes learn of the termination slightly later
+ * than its own node, or much later if their agent is restarting, so a process that exited immediately would refuse
+ * their clients. The check is local, so its cost does not depend on the cluster's size.
  */
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../runtime/process/clock.js';
 
-/** Without a connection. */
+/** The time without a new connection after which the pod counts as drained. */
 const QUIET_MS = 200;
-/** Clients that know the pod's own address never stop coming, nor do those of a Service's last pod. */
+/**
+ * Bounds the wait: clients that use the pod's IP directly never stop connecting, nor do those of a Service's last pod.
+ */
 const WAIT_MAX_MS = 5_000;
 
 export class NewClients {
@@ -15,13 +18,13 @@ export class NewClients {
   #lastMs = Number.NEGATIVE_INFINITY;
   #count = 0;
 
-  /** `accepted`: how many connections the pod has had. */
+  /** `accepted` returns the total number of connections that the pod has accepted. */
   constructor(
     private readonly accepted: () => number,
     private readonly clock: Pick<Clock, 'monotonic'>,
   ) {}
 
-  /** To be asked again and again, from when the pod is to end. One that never had a client needn't wait. */
+  /** Poll this from the start of termination. A pod that never had a client does not wait. */
   areComing(): boolean {
     const [now, count] = [this.clock.monotonic(), this.accepted()];
     this.#firstMs ??= now;
@@ -30,7 +33,7 @@ export class NewClients {
   }
 }
 
-/** Those of TCP in the network of a process, as the kernel counts them; none once it has ended. */
+/** Returns the number of TCP connections accepted in a process's network namespace, or 0 if the process has exited. */
 export function acceptedBy(pid: number): number {
   try {
     const [names = [], counts = []] = Array.from(

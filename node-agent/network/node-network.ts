@@ -1,6 +1,6 @@
 /**
- * The network of this machine's pods: addresses of their own, and Services that lead to them. Everything has the cluster's mark, so that others on the machine keep theirs, and
- * stays while the agent is away.
+ * Manages this machine's pod network: pod addresses and Service rules. Everything is tagged with the cluster's mark, so
+ * that several clusters can share a machine, and stays in place while the agent is down.
  */
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -33,16 +33,16 @@ import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
 
 export interface NodeNetworkOptions {
   readonly clusterId: string;
-  /** The range of its pods at an earlier start. */
+  /** The pod range from a previous start. */
   readonly pods: string | undefined;
-  /** The range of Services, such as `10.96.0.0/12`. */
+  /** The Service range, such as `10.96.0.0/12`. */
   readonly services: string;
-  /** Of those with IPv6, such as `fd00:10:96::/112`; absent where the cluster has IPv4 alone. */
+  /** The IPv6 Service range, such as `fd00:10:96::/112`. Absent in an IPv4-only cluster. */
   readonly services6?: string | undefined;
   readonly driver: ServiceDriver;
-  /** The range of its pods with IPv6 where the control plane has said it; else the cluster's id makes one. */
+  /** The IPv6 pod range assigned by the control plane. If absent, it is derived from the cluster id. */
   readonly pods6?: string | undefined;
-  /** That of pods' interfaces; the usual where absent. */
+  /** The MTU of pod interfaces. A default applies if absent. */
   readonly mtuBytes?: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -51,7 +51,10 @@ export interface NodeNetworkOptions {
 const PROGRAMS = ['nft', 'ip', 'nsenter'];
 const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
 
-/** The machine lacks something, or has what is in the way: one line, with the remedy. Pods can go on without. */
+/**
+ * The machine lacks a prerequisite or has a conflicting network. The message is one line and includes the fix. Pods can
+ * still run without the cluster network.
+ */
 export class NoNetworkError extends Error {
   override readonly name = 'NoNetworkError';
 }
@@ -64,20 +67,20 @@ export class NodeNetwork {
   #follower: ServiceFollower | undefined;
   #place: NodeNetworkContext | undefined;
   #elsewhere: ReadonlySet<string> = new Set();
-  /** Ports of Services that this machine can't serve at its own addresses, since its programs have them. */
+  /** Service ports that cannot be served on the machine's own addresses, because local processes listen on them. */
   taken: readonly string[] = [];
 
   private constructor(
     private readonly options: NodeNetworkOptions,
     readonly links: PodLinks,
     private readonly rules: ServiceRules,
-    /** Their range, to be kept for the next start. */
+    /** The pod range, to be persisted for the next start. */
     readonly pods: string,
-    /** The machine's address for its pods alone. */
+    /** The machine's address on the pod network. */
     readonly gateway: string,
   ) {}
 
-  /** Repeatable. Throws NoNetworkError; then nothing was changed that others would notice. */
+  /** Idempotent. Throws NoNetworkError, in which case no change affects other users of the machine. */
   static async open(options: NodeNetworkOptions): Promise<NodeNetwork> {
     const routes = await assertMachineFits(options.services);
     const pods = podRange(options, routes);
@@ -106,7 +109,7 @@ export class NodeNetwork {
     return this.options.services6 !== undefined;
   }
 
-  /** From now on Services lead where the control plane says. */
+  /** Starts synchronizing Service rules with the control plane. */
   follow(feeds: Pick<HeardFeeds, 'hear' | 'onAnswered'>, place: NodeNetworkContext): void {
     const { rules, options } = this;
     const { addresses } = place;
@@ -127,7 +130,7 @@ export class NodeNetwork {
     this.links.onBridged = (addresses) => this.#follower?.setBridged(addresses);
   }
 
-  /** For who runs the cluster. */
+  /** Reports the network's status for cluster operators. */
   readonly told = async (question: NetworkQuery): Promise<NetworkStatus | undefined> => {
     const follower = this.#follower;
     return (
@@ -145,13 +148,16 @@ export class NodeNetwork {
     );
   };
 
-  /** The ranges of pods on other machines. */
+  /** Sets the pod ranges of other machines. */
   setElsewhere(ranges: ReadonlySet<string>): void {
     this.#elsewhere = ranges;
     this.#follower?.setElsewhere(ranges);
   }
 
-  /** Pods keep their addresses and the way out; those of Services refuse. */
+  /**
+   * Removes all Service and policy rules. Pods keep their addresses and outbound access; Service addresses refuse
+   * connections.
+   */
   async leadNowhere(): Promise<void> {
     await this.rules.load([]);
     this.rules.end();
@@ -159,7 +165,7 @@ export class NodeNetwork {
     await removePolicies(policyTableOf(this.options.clusterId));
   }
 
-  /** Everything stays on the machine as it is. */
+  /** Leaves the machine's network configuration in place. */
   async stop(): Promise<void> {
     await this.#follower?.stop();
   }
@@ -172,7 +178,7 @@ const pairedPlace = (four: PodsPlace, paired: PairedAddresses, services: string)
   gateway: paired.of(four.gateway),
 });
 
-/** Throws NoNetworkError where the kernel can't. */
+/** Throws NoNetworkError if the kernel does not support the driver. */
 async function serviceRules(place: TablePlace, { clock, logger }: NodeNetworkOptions): Promise<ServiceRules> {
   const nftables = new NftServiceRules(place, clock, logger);
   if (place.driver === 'nftables' && !existsSync(SERVERS_FILE)) return nftables;
@@ -185,7 +191,10 @@ async function serviceRules(place: TablePlace, { clock, logger }: NodeNetworkOpt
   return nftables;
 }
 
-/** Answers the networks that the machine knows. Throws NoNetworkError. */
+/**
+ * Checks the required executables and that the Service range is free, then returns the machine's routes. Throws
+ * NoNetworkError.
+ */
 export async function assertMachineFits(services: string): Promise<readonly MachineRoute[]> {
   const missing = PROGRAMS.filter((name) => programPath(name) === undefined);
   if (missing.length > 0) throw new NoNetworkError(`${missing.join(' and ')} missing (Debian: nftables, iproute2)`);
@@ -198,7 +207,10 @@ export async function assertMachineFits(services: string): Promise<readonly Mach
   );
 }
 
-/** Pods keep their range although a network came that has the same: they would all have to be made anew. */
+/**
+ * Keeps the previous range even if a conflicting network has appeared, because changing it would require recreating all
+ * pods.
+ */
 function podRange({ clusterId, pods, services }: NodeNetworkOptions, routes: readonly MachineRoute[]): IpRange {
   const taken = [parseIpRange(services)!, ...routes.map((route) => route.range)];
   const range = (pods && parseIpRange(pods)) ?? choosePodRange(clusterId, taken);
@@ -206,7 +218,10 @@ function podRange({ clusterId, pods, services }: NodeNetworkOptions, routes: rea
   throw new NoNetworkError(`all addresses of ${POD_POOLS.join(' and ')} are in use, so pods can have none`);
 }
 
-/** The route leads nowhere: it lets the machine's own programs begin, and what no rule takes up never leaves the machine. */
+/**
+ * The route to `lo` lets local processes open connections to Services, and keeps traffic that no rule matches from
+ * leaving the machine.
+ */
 async function prepare({ gateway, pods, services }: Pick<TablePlace, 'gateway' | 'pods' | 'services'>): Promise<void> {
   if ((await readFile(FORWARDING, 'utf8')).trim() !== '1') await writeFile(FORWARDING, '1');
   const commands = [`addr replace ${gateway}/32 dev lo`, `route replace ${services} dev lo`];

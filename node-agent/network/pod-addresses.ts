@@ -1,7 +1,10 @@
-/** Which addresses of a machine's range have pods. One that is free again is the last to be given out, since others may still know it. */
+/**
+ * Allocates pod addresses from a machine's range. Allocation is round-robin, so that a released address, which other
+ * nodes may still refer to, is reused late.
+ */
 import { containsIp, type IpRange, ipText, parseIp, sizeOf } from '../../schemas/go/ip-address.js';
 
-/** The network's own, and the machine's. */
+/** Skips the network address and the gateway. */
 const FIRST = 2n;
 
 export class PodAddresses {
@@ -10,9 +13,9 @@ export class PodAddresses {
 
   constructor(readonly range: IpRange) {}
 
-  /** Undefined where none is left. */
+  /** Returns undefined if the range is exhausted. */
   take(): string | undefined {
-    const count = sizeOf(this.range) - 1n; // Some programs take the last for everybody's.
+    const count = sizeOf(this.range) - 1n; // Some software treats the last address as the broadcast address.
     for (let tries = FIRST; tries < count; tries++) {
       const address = ipText({ family: this.range.family, value: this.range.base + this.#next });
       this.#next = this.#next + 1n < count ? this.#next + 1n : FIRST;
@@ -23,7 +26,7 @@ export class PodAddresses {
     return undefined;
   }
 
-  /** A pod of an earlier agent has it. */
+  /** Reserves an address that is already in use, such as that of a previous agent's pod. */
   hold(address: string): void {
     this.#taken.add(address);
   }
@@ -32,7 +35,7 @@ export class PodAddresses {
     this.#taken.delete(address);
   }
 
-  /** From 0; undefined for one that is of another range. */
+  /** Returns the address's zero-based offset in the range, or undefined if it is outside the range. */
   indexOf(address: string): number | undefined {
     const ip = parseIp(address);
     return ip && containsIp(this.range, ip) ? Number(ip.value - this.range.base) : undefined;

@@ -1,6 +1,7 @@
 /**
- * Joins pods to the machine: each has an interface of its own and a route to it, without a bridge. So a pod reaches others and itself through a Service, whatever the machine
- * does with bridges, and Docker neither numbers pods nor filters what they say.
+ * Connects each pod to the machine with its own veth pair and route, without a bridge. Pods can therefore reach other
+ * pods and themselves through a Service regardless of the machine's bridge settings, and Docker neither assigns their
+ * addresses nor filters their traffic.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -12,24 +13,26 @@ import { acceptedBy, NewClients } from './new-clients.js';
 import type { PodAddresses } from './pod-addresses.js';
 import { SandboxProcesses } from './sandbox-processes.js';
 
-/** Leaves room for what a tunnel adds. */
+/** Leaves room for tunnel overhead. */
 const USUAL_MTU_BYTES = 1_450;
-/** The machine's end of all of them: pods know it from the start and never ask for it. */
+/**
+ * The MAC address of the host side of every veth pair. Pods have a static neighbor entry for it, so they need no ARP.
+ */
 const MACHINE_MAC = 'ee:ee:ee:ee:ee:ee';
 
-/** The same at every pod's interface, and nowhere else. */
+/** The link-local gateway address, identical on the host side of every veth pair. */
 const MACHINE_IPV6 = 'fe80::1';
 
-/** How their names begin. */
+/** Returns the name prefix of the cluster's pod interfaces. */
 export const interfacesOf = (mark: string): string => `veth${mark}`;
 
 export interface PodLinksOptions {
   readonly addresses: PodAddresses;
   /** The machine's address as pods see it. */
   readonly gateway: string;
-  /** Gives pods their IPv6; absent where they have none. */
+  /** Derives the pods' IPv6 addresses. Absent without IPv6. */
   readonly paired?: PairedAddresses | undefined;
-  /** Seven letters that tell the cluster's interfaces from those of others. */
+  /** Seven characters that distinguish this cluster's interfaces from those of other clusters. */
   readonly mark: string;
   readonly mtuBytes?: number;
   readonly clock: Clock;
@@ -38,11 +41,17 @@ export interface PodLinksOptions {
 export class PodLinks implements PodInterfaces {
   /** Sandbox → its address. */
   readonly #held = new Map<string, string>();
-  /** Docker has numbered these: only single addresses tell them from others at its bridge. */
+  /**
+   * Sandboxes with an address from Docker's bridge. They share its range with other containers, so they are tracked
+   * individually.
+   */
   readonly #bridged = new Map<string, string>();
-  /** Address → its pod is being joined: the machine may be listed in the middle of it, and half a pair of interfaces looks like one that was left. */
+  /**
+   * Address → the setup in progress. Containers may be listed during setup, when a half-configured veth pair looks like
+   * a leftover.
+   */
   readonly #joining = new Map<string, Promise<void>>();
-  /** By the addresses of pods that are joined. */
+  /** Keyed by the address of each connected pod. */
   readonly #clients = new Map<string, NewClients>();
   readonly #processes: SandboxProcesses;
   onBridged: (addresses: ReadonlySet<string>) => void = () => {};
@@ -60,7 +69,7 @@ export class PodLinks implements PodInterfaces {
     const { addresses } = this.options;
     const address = addresses.take();
     if (address !== undefined) return address;
-    // At Docker's bridge it would run, but no other machine could reach it.
+    // The pod could run on Docker's bridge, but no other machine could reach it.
     throw new Error(
       `all addresses of the node's range ${ipRangeText(addresses.range)} have pods: one has to end first`,
     );
@@ -103,7 +112,7 @@ export class PodLinks implements PodInterfaces {
     });
   }
 
-  /** For a pod whose agent may have ended before it was joined. */
+  /** Completes the setup of a pod whose agent may have exited before connecting it. */
   rejoin(pid: number, address: string): Promise<void> {
     return this.#once(pid, address, () => this.#rejoin(pid, address));
   }
@@ -120,7 +129,7 @@ export class PodLinks implements PodInterfaces {
     return joining;
   }
 
-  /** The pod's side is made first, so that the machine's route shows that all is there. */
+  /** Configures the pod's side first, so that the host route indicates a complete setup. */
   async #join(pid: number, address: string): Promise<void> {
     const { gateway, mtuBytes = USUAL_MTU_BYTES } = this.options;
     const [name, inside] = [this.#nameOf(address), ipInside(pid)];
@@ -136,12 +145,12 @@ export class PodLinks implements PodInterfaces {
     const machineSide = [`link set ${name} up`, `route replace ${address}/32 dev ${name} src ${gateway}`];
     const six = this.#ipv6Lines(address, name);
     await runProgram('nsenter', [...inside, '-batch', '-'], linesOf([...podSide, ...six.podSide]));
-    // What a pod sends in another's name is dropped.
+    // Drop packets with a spoofed source address.
     await writeFile(`/proc/sys/net/ipv4/conf/${name}/rp_filter`, '1');
     await runProgram('ip', ['-batch', '-'], linesOf([...six.machineSide, ...machineSide]));
   }
 
-  /** Both sides know each other's address from the start: asking for them would take a second. */
+  /** Uses a static neighbor entry and no duplicate address detection, which would otherwise take a second. */
   #ipv6Lines(address: string, name: string): Record<'podSide' | 'machineSide', readonly string[]> {
     const { paired, gateway } = this.options;
     if (!paired) return { podSide: [], machineSide: [] };
@@ -163,12 +172,12 @@ export class PodLinks implements PodInterfaces {
   async #rejoin(pid: number, address: string): Promise<void> {
     if (this.options.addresses.indexOf(address) === undefined || !(await this.#processes.isHere(pid))) return;
     if (await this.#isJoined(address)) return;
-    // Whatever is there is half of it, and the other end goes with it.
+    // Remove any half-configured veth pair. Deleting one side deletes both.
     await runProgram('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
     await this.#join(pid, address);
   }
 
-  /** The route is the last that is made. */
+  /** Returns a predicate for whether a pod is fully connected, judged by its host route, which is created last. */
   async wholeOnes(): Promise<(address: string) => boolean> {
     const routes = await readFile('/proc/net/route', 'utf8');
     return (address) => routes.includes(`\n${this.#nameOf(address)}\t`);
@@ -187,5 +196,5 @@ export class PodLinks implements PodInterfaces {
 
 const linesOf = (commands: readonly string[]): string => `${commands.join('\n')}\n`;
 
-/** Arguments of nsenter, which would look for `ip` only on the PATH. */
+/** Returns nsenter arguments that run `ip` in a process's network namespace. nsenter itself would search only PATH. */
 const ipInside = (pid: number): readonly string[] => [`--net=/proc/${pid}/ns/net`, programPath('ip') ?? 'ip'];

@@ -1,16 +1,17 @@
-/** The addresses of a machine's pods: a range that no network of the machine has, and another one for each cluster. Pure. */
+/** Chooses a machine's pod range, which overlaps none of the machine's networks and differs between clusters. Pure. */
 import { hash } from 'node:crypto';
 import { type IpRange, ipText, overlaps, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 
 /**
- * Where ranges are looked for: seldom used by others, and apart from the usual ranges of Docker, of Services and of home routers. The second is set aside for tests of networks
- * (RFC 2544), and is for machines whose company has all that begins with 10.
+ * The pools that ranges are chosen from. They are rarely used, and avoid the usual ranges of Docker, Services and home
+ * routers. The second is reserved for network benchmarks (RFC 2544) and is the fallback for sites that use all of
+ * 10.0.0.0/8.
  */
 export const POD_POOLS = ['10.200.0.0/13', '198.19.0.0/16'];
-/** Room for the 500 pods that a node may have, and for those that are being removed. */
+/** Room for a node's maximum of 500 pods, plus terminating pods. */
 const BITS = 22;
 
-/** The same for the same cluster while the machine's networks are the same; undefined where all is taken. */
+/** Deterministic for a given cluster id and set of networks. Returns undefined if every range is taken. */
 export function choosePodRange(clusterId: string, taken: readonly IpRange[]): IpRange | undefined {
   return POD_POOLS.map((pool) => rangeIn(parseIpRange(pool)!, clusterId, taken)).find((range) => range !== undefined);
 }
@@ -27,5 +28,8 @@ function rangeIn(pool: IpRange, clusterId: string, taken: readonly IpRange[]): I
   return undefined;
 }
 
-/** The machine, as its pods see it. It is theirs alone, so that they don't mind when the machine gets another address. */
+/**
+ * Returns the pods' gateway address. It is dedicated to pods, so they are unaffected when the machine's own address
+ * changes.
+ */
 export const gatewayOf = ({ family, base }: IpRange): string => ipText({ family, value: base + 1n });

@@ -1,13 +1,14 @@
 /**
- * The command line of the script that leases addresses. The script reads the clock immediately before it calls the
- * kernel, so a machine that was frozen after it got a lease does not wake up and add an address that another one holds.
+ * Builds the command line of the script that leases addresses. The script reads the clock immediately before it calls
+ * the kernel, so a machine that was frozen after it got a lease cannot wake up and add an address that another machine
+ * holds.
  */
 import { sources } from '../perl/sources.mjs';
 
-/** The number of clock_gettime, by Node's name of the processor. */
+/** The system call number of clock_gettime, by `process.arch`. */
 const CLOCK_CALLS: Readonly<Record<string, number>> = { x64: 228, arm64: 113 };
 
-/** The arguments of perl. Throws on a processor whose numbers aren't known. */
+/** Returns the arguments for perl. Throws on an unsupported architecture. */
 export function addressProgram(): readonly string[] {
   const call = CLOCK_CALLS[process.arch];
   if (call === undefined)

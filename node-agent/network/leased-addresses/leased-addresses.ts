@@ -1,6 +1,7 @@
 /**
- * Addresses with an owner and an end: those of the store, of the API, of load balancers and of Gateways. The kernel takes each back by itself from a machine whose programs are gone,
- * frozen or cut off. Who may have one, and until when, is for the caller to know.
+ * Holds virtual IPs with a limited lifetime: those of the store, the API, load balancers and Gateways. The kernel
+ * removes an expired address on its own, even if the machine's processes have exited, are frozen or are partitioned.
+ * The caller decides which machine may hold an address, and until when.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -18,9 +19,12 @@ interface Lease {
 }
 
 const GONE = 'perl has ended, which holds addresses';
-/** The kernel's word for an address that isn't there. */
+/** EADDRNOTAVAIL: the address is not assigned. */
 const NOT_THERE = '99';
-/** The network is told with so many of the first renewals, since somebody may miss one, and now and then after that. */
+/**
+ * An address is announced on this many initial renewals, since an announcement may be lost, and periodically after
+ * that.
+ */
 const TELL_TIMES = 3;
 const TELL_AGAIN_MS = 10_000;
 
@@ -29,13 +33,13 @@ export class LeasedAddresses {
   readonly #waiting: ((answer: string) => void)[] = [];
   readonly #leases = new Map<string, Lease>();
   #isGone = false;
-  /** Resolves with the reason when nothing can be held any more. */
+  /** Resolves with the reason once the helper process has exited and no address can be held. */
   readonly ended: Promise<string>;
 
   constructor(private readonly ports: { readonly clock: Clock; readonly logger: Logger }) {
     this.#perl = spawn(programPath('perl') ?? 'perl', addressProgram(), { stdio: ['pipe', 'pipe', 'inherit'] });
     createInterface(this.#perl.stdout).on('line', (line) => this.#waiting.shift()?.(line));
-    this.#perl.stdin.on('error', () => {}); // The end of the process says it, too.
+    this.#perl.stdin.on('error', () => {}); // The exit of the process reports the failure.
     this.ended = new Promise((resolve) => {
       const end = () => {
         this.#isGone = true;
@@ -46,7 +50,10 @@ export class LeasedAddresses {
     });
   }
 
-  /** This machine has it for the whole seconds that are left until `endMs` of the clock's monotonic time. Does nothing where there is none, and says whether it was done. */
+  /**
+   * Holds the address for the whole seconds that remain until `endMs` (monotonic time). Returns false and does nothing
+   * if less than a second remains.
+   */
   async hold(shared: VirtualIp, endMs: number): Promise<boolean> {
     const { clock, logger } = this.ports;
     const { address } = shared;
@@ -65,14 +72,14 @@ export class LeasedAddresses {
     return true;
   }
 
-  /** Resolves when this machine doesn't have it. */
+  /** Resolves once the address is no longer assigned to this machine. */
   async giveBack(shared: VirtualIp): Promise<void> {
     this.#leases.delete(shared.address);
     const answer = await this.#ask('drop', shared, 0);
     if (answer !== '0' && answer !== NOT_THERE) throw new Error(`the kernel keeps ${shared.address}: ${answer}`);
   }
 
-  /** What is held runs out by itself. */
+  /** Addresses that are still held expire on their own. */
   close(): void {
     this.#perl.kill();
   }

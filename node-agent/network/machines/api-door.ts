@@ -1,27 +1,31 @@
 /**
- * The API for pods where no gateway listens for others, or none within reach: each connection travels over the bus. The agent asks for one by its node-link, and some gateway
- * opens a stream to it, as for exec; so machines that only dial out have it, too.
+ * Tunnels pods' API connections over the bus when no gateway is directly reachable. For each connection, the agent
+ * sends a request through its node-link and a gateway opens a stream back, as for exec. This also works on machines
+ * that can only make outbound connections.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { BusStream } from '../../../bus/stream.js';
 import type { Random } from '../../../runtime/process/random.js';
 import { forward } from '../../containers/docker/port-forward.js';
 
-/** All pods of a machine have so many together. */
+/** The limit for all pods of the machine together. */
 const CONNECTIONS_MAX = 1_024;
 
 export class ApiDoor {
-  /** Connections for which no gateway has come yet. */
+  /** Connections that are still waiting for a gateway. */
   readonly #waiting = new Map<string, Socket>();
   #server: Server | undefined;
 
-  /** `ask`: resolves once a gateway has come. */
+  /** `ask` requests a stream and resolves once a gateway has opened it. */
   constructor(
     private readonly random: Random,
     private readonly ask: (id: string) => Promise<unknown>,
   ) {}
 
-  /** At an address that only pods reach, on any free port: a gateway of this machine, which may come later, listens on the usual one of all addresses. Rejects where none can be had. */
+  /**
+   * Listens on `host`, an address that only pods can reach, and returns the port. Uses an ephemeral port, because a
+   * gateway started later on this machine binds the usual port on all addresses. Rejects if listening fails.
+   */
   async open(host: string): Promise<number> {
     this.#server?.close();
     const server = createServer({ allowHalfOpen: true }, (pod) => void this.#lead(pod));
@@ -35,7 +39,7 @@ export class ApiDoor {
     return typeof place === 'object' && place ? place.port : 0;
   }
 
-  /** A gateway has come for this connection. Resolves at its end. */
+  /** Attaches a gateway's stream to a waiting connection. Resolves when the connection closes. */
   async join(id: string, stream: BusStream): Promise<void> {
     const pod = this.#waiting.get(id);
     this.#waiting.delete(id);

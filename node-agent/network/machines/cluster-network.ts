@@ -1,6 +1,7 @@
 /**
- * The network of a machine that is one of several: the control plane gives it a range for its pods (`spec.podCIDRs`), and tells it where those of others are. A range that it
- * had before is in force from the start, so that pods need nobody after a restart.
+ * Manages the pod network of a machine in a multi-node cluster. The control plane assigns the node its pod range
+ * (`spec.podCIDRs`) and publishes the ranges of other nodes. A previously assigned range is applied at startup, so pods
+ * do not depend on the control plane after a restart.
  */
 import { networkInterfaces } from 'node:os';
 import type { Timer } from '../../../runtime/process/clock.js';
@@ -25,13 +26,16 @@ import { wireguardDevice } from './peer-lines.js';
 import { PodPaths } from './pod-paths.js';
 import { Wireguard } from './wireguard.js';
 
-/** What VXLAN adds to each packet. */
+/** The VXLAN overhead per packet. */
 const TUNNEL_BYTES = 50;
 const USUAL_MTU_BYTES = 1_500;
-/** Until what has failed is tried again. */
+/** The delay before a failed update is retried. */
 const AGAIN_MS = 30_000;
 
-/** The addresses of this machine's pods, and of IPv6 those of Services: both or neither. Each is named, since it takes the place of an earlier one. */
+/**
+ * This machine's pod ranges and the IPv6 Service range. `pods6` and `services6` are both set or both undefined. Every
+ * key is present, so that spreading the object overrides earlier values.
+ */
 export interface OwnRanges {
   readonly pods: string;
   readonly pods6: string | undefined;
@@ -41,12 +45,12 @@ export interface OwnRanges {
 const withoutIpv6 = (pods: string): OwnRanges => ({ pods, pods6: undefined, services6: undefined });
 
 export interface ClusterNetworkOptions extends NodeNetworkOptions {
-  /** Where other machines reach this one; undefined where they don't. */
+  /** The address at which other machines reach this one. Undefined if there is none. */
   readonly machine: string | undefined;
   readonly machine6: string | undefined;
-  /** To be kept for the next start. */
+  /** Receives the ranges to persist for the next start. */
   readonly onRanges: (ranges: OwnRanges) => void;
-  /** One line for whoever started the agent. */
+  /** Prints one line for the operator. */
   readonly say: (line: string) => void;
 }
 
@@ -59,9 +63,9 @@ interface Followed {
 export class ClusterNetwork {
   readonly links: LateLinks;
   #network: NodeNetwork | undefined;
-  /** What the machine was last told to have. */
+  /** The ranges most recently assigned to this machine. */
   #own: OwnRanges | undefined;
-  /** It has all of that, and Services lead where they should. */
+  /** Whether those ranges are applied and Services are being synchronized. */
   #isInForce = false;
   #paths: PodPaths | undefined;
   #followed: Followed | undefined;
@@ -74,7 +78,7 @@ export class ClusterNetwork {
 
   private constructor(
     private readonly options: ClusterNetworkOptions,
-    /** For the Node. */
+    /** Annotations to set on the Node. */
     readonly annotations: Readonly<Record<string, string>>,
     private readonly mtuBytes: number,
     private readonly wireguard: Wireguard | undefined,
@@ -109,7 +113,7 @@ export class ClusterNetwork {
 
   readonly told: NodeNetwork['told'] = async (question) => this.#network?.told(question);
 
-  /** From now on Services and other machines' pods are reached as the control plane says. */
+  /** Starts synchronizing Service rules and routes to other nodes' pods with the control plane. */
   async follow(feeds: HeardFeeds, node: string, placeOf: Followed['placeOf']): Promise<void> {
     this.#followed = { feeds, node, placeOf };
     [this.#ranges, this.#services] = [feeds.hear(podRangesFeed), feeds.hear(serviceRangeFeed)];
@@ -117,7 +121,7 @@ export class ClusterNetwork {
     for (const heard of [this.#ranges, this.#services]) heard.onChange(() => this.#look());
   }
 
-  /** Everything stays on the machine as it is. */
+  /** Leaves the machine's network configuration in place. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#again?.cancel();
@@ -136,7 +140,7 @@ export class ClusterNetwork {
   async #update(): Promise<void> {
     const { items } = this.#ranges!;
     const item = items.get(this.#followed!.node);
-    if (!item) return; // What an earlier agent has left is better than nothing.
+    if (!item) return; // Keep the previous agent's configuration until a range is assigned.
     const own = this.#ownRanges(item);
     if (own !== undefined && !(this.#isInForce && isSame(own, this.#own))) {
       await this.#open(own);
@@ -147,21 +151,24 @@ export class ClusterNetwork {
     this.#paths?.set(others, item.isHub);
   }
 
-  /** Undefined until all is known. */
+  /** Returns undefined until all required ranges are known. */
   #ownRanges(item: PodRangeItem): OwnRanges | undefined {
     if (item.range6 === undefined || !hasIpv6()) return withoutIpv6(item.range);
     const services6 = this.#services!.items.get(DEFAULT_SERVICE_CIDR);
     return services6 === undefined ? undefined : { pods: item.range, pods6: item.range6, services6 };
   }
 
-  /** A node that was deleted and came back may have others; its pods are gone by then. */
+  /**
+   * Applies the ranges. A node that was deleted and registered again may get different ones; its old pods are gone by
+   * then.
+   */
   async #open(own: OwnRanges): Promise<void> {
     const { options, mtuBytes, wireguard } = this;
     const { machine, clusterId } = options;
     this.#isInForce = false;
     await this.#close();
     const ranges = rangesOfPods(clusterId, own);
-    // Another node may have them by now.
+    // Remove the old ranges, which may belong to another node by now.
     const left = this.#own ? rangesOfPods(clusterId, this.#own).filter((range) => !ranges.includes(range)) : [];
     for (const range of left) await removeRange(clusterId, range);
     this.#own = own;

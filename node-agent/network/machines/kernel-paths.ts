@@ -1,4 +1,7 @@
-/** Puts the ways to other machines' pods into the kernel, for one family of addresses. Each step rejects where a line was refused, once all others are in force. */
+/**
+ * Programs the kernel with routes to other machines' pods, for one address family. If a command fails, each method
+ * still applies the remaining commands and then rejects.
+ */
 import type { IpRange } from '../../../schemas/go/ip-address.js';
 import { runProgram } from '../machine-program.js';
 import {
@@ -17,7 +20,7 @@ import type { KnownPeer } from './sealed-peers.js';
 import type { Tunnel } from './tunnel.js';
 
 export interface KernelPathsParts {
-  /** The addresses of this machine's pods. */
+  /** This machine's pod range. */
   readonly range: IpRange;
   readonly tunnel: Tunnel;
   readonly own: OwnSide;
@@ -26,12 +29,12 @@ export interface KernelPathsParts {
 export class KernelPaths {
   constructor(private readonly parts: KernelPathsParts) {}
 
-  /** Those of all clusters, as `ip` lists them. */
+  /** Returns the routes of all Troupe clusters on the machine, as printed by `ip`. */
   routes(): Promise<string> {
     return runProgram('ip', [this.#family.flag, 'route', 'show', 'proto', String(PROTOCOL)]);
   }
 
-  /** All routes that there should be, and no others of this cluster. */
+  /** Installs the desired routes and removes this cluster's other routes. */
   async putRoutes(all: readonly KnownPeer[], hops: ReadonlyMap<Peer, Hop>): Promise<void> {
     const { own, range } = this.parts;
     const routes = new Map(all.flatMap(({ peer, choice }) => [...routesTo(peer, choice.ways, own, hops.get(peer))]));
@@ -54,7 +57,9 @@ export class KernelPaths {
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
-  /** What the machine itself sends there comes from its end of the tunnel. */
+  /**
+   * Adds the tunnel endpoint address to the WireGuard interface, as the source address of the machine's own traffic.
+   */
   putWireguard(): Promise<void> {
     return this.#ip([this.#hasAddress(tunnelEnd(this.parts.range), this.parts.own.wireguard)]);
   }

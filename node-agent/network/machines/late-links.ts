@@ -1,16 +1,22 @@
-/** Pods' interfaces on a machine whose range of addresses comes from the control plane: the first pods wait for it. */
+/**
+ * Provides pod interfaces on a machine whose pod range is assigned by the control plane. The first pods wait for the
+ * range.
+ */
 import type { Clock } from '../../../runtime/process/clock.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { PodInterfaces } from '../../containers/pod-interfaces.js';
 
-/** Longer than a controller needs to move to another host. After that pods get the engine's own network: hosts of an older release give out no ranges. */
+/**
+ * Longer than a controller's failover to another host. After this, pods use the container engine's own network, because
+ * hosts of older releases assign no ranges.
+ */
 const WAIT_MS = 20_000;
 
 export class LateLinks implements PodInterfaces {
   #links: PodInterfaces | undefined;
   #arrival = Promise.withResolvers<void>();
   #waited: Promise<void> | undefined;
-  /** Sandbox → its address: who comes later must know them. */
+  /** Sandbox → its address. Replayed to each implementation passed to `use`. */
   readonly #held = new Map<string, string>();
 
   constructor(
@@ -18,7 +24,7 @@ export class LateLinks implements PodInterfaces {
     private readonly onLate: () => void,
   ) {}
 
-  /** Also in place of earlier ones, whose pods keep what they have. */
+  /** Sets or replaces the implementation. Existing pods keep their addresses. */
   use(links: PodInterfaces): void {
     for (const [sandbox, address] of this.#held) links.hold(sandbox, address);
     this.#links = links;
@@ -52,7 +58,7 @@ export class LateLinks implements PodInterfaces {
     await this.#links?.join(pid, address, isRunning);
   }
 
-  /** Only pods of an earlier agent can be there before the range, and theirs is known from the start. */
+  /** Does not wait: only a previous agent's pods are rejoined, and their range is known at startup. */
   async rejoin(pid: number, address: string): Promise<void> {
     await this.#links?.rejoin(pid, address);
   }

@@ -1,4 +1,7 @@
-/** Keeps the ways to the pods of other machines, for one family of addresses. What an earlier agent has left goes on until this one knows better. */
+/**
+ * Maintains the paths to other machines' pods, for one address family. A previous agent's routes stay in use until this
+ * agent finds better ones.
+ */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { containsIp, type IpRange, ipRangeText, parseIp } from '../../../schemas/go/ip-address.js';
@@ -20,19 +23,21 @@ import { WayQuestions } from './way-questions.js';
 import type { Wireguard } from './wireguard.js';
 
 const SOON_MS = 2_000;
-/** Also how long a route stays away that somebody has removed. */
+/**
+ * The probe interval when all paths are settled. Also bounds how long a route stays missing after an external removal.
+ */
 const CALM_MS = 20_000;
 
 export interface MachinePathsOptions {
-  /** The addresses of this machine's pods. */
+  /** This machine's pod range. */
   readonly range: IpRange;
-  /** Those that the machine is on. */
+  /** The subnets that the machine is attached to. */
   readonly networks: readonly IpRange[];
   readonly mtuBytes: number;
   readonly tunnel: Tunnel;
-  /** Undefined where the machine has none. */
+  /** Undefined if the machine has no WireGuard. */
   readonly wireguard?: Wireguard | undefined;
-  /** Seven hexadecimal digits that tell the cluster from others. */
+  /** Seven hexadecimal digits that identify the cluster. */
   readonly mark: string;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -44,19 +49,19 @@ interface Known {
 }
 
 export class MachinePaths {
-  /** By either end of the machine. */
+  /** Peers by link endpoint and by tunnel endpoint address. */
   readonly #known = new Map<string, Known>();
   readonly #questions = new Map<Way, WayQuestions>();
-  /** Destination → the way that an earlier agent has found. */
+  /** Destination → the path that the previous agent chose. */
   #left: ReadonlyMap<string, Way> = new Map();
-  /** The same → whom WireGuard led there by. */
+  /** Destination → the key of the WireGuard peer that the previous agent routed it through. */
   #leaders: ReadonlyMap<string, string> = new Map();
   #peers: readonly Known[] = [];
-  /** Others reach each other by this one, so it sends nothing back to them. */
+  /** A hub relays traffic between other machines, so it never routes through a relay itself. */
   #isHub = false;
   #timer: Timer | undefined;
   #working: Promise<void> = Promise.resolve();
-  /** What is to be done next; undefined while nothing waits. */
+  /** The queued work. Undefined while nothing is queued. */
   #waiting: { isPut: boolean } | undefined;
   #isStopped = false;
 
@@ -75,7 +80,7 @@ export class MachinePaths {
     return paths;
   }
 
-  /** All other machines. */
+  /** `peers` must list all other machines. */
   set(peers: readonly Peer[], isHub = false): void {
     this.#isHub = isHub;
     const before = new Map(this.#peers.map((known) => [keyOf(known.peer), known]));
@@ -87,7 +92,7 @@ export class MachinePaths {
     this.#nextRound(SOON_MS);
   }
 
-  /** Everything stays on the machine. */
+  /** Leaves the routes and interfaces in place. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -106,7 +111,10 @@ export class MachinePaths {
     });
   }
 
-  /** Asks all machines, once the routes are put where `isPut`. Changes that come while this waits are put with it: a thousand nodes may come at once. */
+  /**
+   * Queues a probe of all peers, preceded by a route update if `isPut` is set. Calls made while the work is queued are
+   * coalesced, since a thousand nodes may join at once.
+   */
   #work(isPut: boolean): void {
     if (this.#waiting) {
       this.#waiting.isPut ||= isPut;
@@ -138,7 +146,7 @@ export class MachinePaths {
     await this.#listen('link', linkEnd(range));
   }
 
-  /** Machines that no other way seems to lead to, and those behind them. */
+  /** Configures WireGuard for the peers that no other path reaches, and for the peers relayed through them. */
   async #seal(): Promise<void> {
     const { wireguard, range } = this.options;
     if (!wireguard) return;
@@ -162,7 +170,9 @@ export class MachinePaths {
     if (!this.#isStopped) this.#timer = this.options.clock.after(afterMs, () => this.#round());
   }
 
-  /** What was asked in the last round has its answer by now, or none. */
+  /**
+   * Evaluates the previous round of probes, whose replies have either arrived or are lost, and starts the next round.
+   */
   #round(): void {
     const changed = this.#peers.filter(({ choice }) => choice.endRound());
     for (const { peer, choice } of changed) {

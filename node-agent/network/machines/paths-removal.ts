@@ -1,4 +1,4 @@
-/** Takes from the machine what leads to its pods and to those of other machines, as one cluster had it. */
+/** Removes one cluster's routes, addresses and tunnels for local and remote pods from the machine. */
 import { hash } from 'node:crypto';
 import { ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
@@ -18,19 +18,19 @@ import {
 
 export const markOf = (clusterId: string): string => hash('sha1', clusterId).slice(0, 7);
 
-/** The addresses of this machine's pods; those of IPv6 as `NodeNetworkOptions` has them. */
+/** This machine's pod ranges. The IPv6 fields have the same meaning as in `NodeNetworkOptions`. */
 export interface RangesOfPods {
   readonly pods: string;
   readonly pods6?: string | undefined;
   readonly services6?: string | undefined;
 }
 
-/** One of each family that they have. */
+/** Returns one pod range per address family in use. */
 export function rangesOfPods(clusterId: string, { pods, pods6, services6 }: RangesOfPods): readonly string[] {
   return services6 === undefined ? [pods] : [pods, new PairedAddresses(clusterId, pods6).ofRange(pods)];
 }
 
-/** Repeatable; what is gone already is no error. Routes to other machines' pods of the same family go, too. */
+/** Removes a pod range's configuration, including the routes to other machines' pods of the same family. Idempotent. */
 export async function removeRange(clusterId: string, text: string): Promise<void> {
   const range = parseIpRange(text);
   if (!range) return;

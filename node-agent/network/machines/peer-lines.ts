@@ -1,83 +1,103 @@
-/** What the machine's programs `ip` and `bridge` are told of the ways to other machines' pods. Pure. */
+/** Builds the `ip` and `bridge` commands for the paths to other machines' pods. Pure. */
 import { type IpFamily, type IpRange, ipRangeText, ipText, sizeOf } from '../../../schemas/go/ip-address.js';
 
 export interface Peer {
-  /** The addresses of its pods, of one family. */
+  /** The peer's pod range, of one address family. */
   readonly range: IpRange;
-  /** Its own address, where the tunnel ends. */
+  /** The peer's own address, where the tunnel terminates. */
   readonly machine: string;
-  /** That of the family of its pods, which may be the same; undefined where it has told none. */
+  /**
+   * The next hop: the peer's address in the family of `range`. May equal `machine`. Undefined if the peer reported
+   * none.
+   */
   readonly next: string | undefined;
-  /** By which WireGuard knows it; undefined where one of both machines has none. */
+  /** The peer's WireGuard public key. Undefined unless both machines have WireGuard. */
   readonly key?: string | undefined;
-  /** A control machine: all others reach it, so it passes on what those send to each other that reach nobody else. */
+  /**
+   * A control-plane node. Every machine can reach it, so it relays traffic between machines that cannot reach each
+   * other.
+   */
   readonly isHub?: boolean;
 }
 
 /**
- * `link`: the machines are on one network, and the other one passes packets on. `tunnel`: they travel within others (VXLAN). `wireguard`: the same, sealed, by a connection that
- * either of them may begin.
+ * A path to a peer.
+ * - `link`: a direct route to a peer on the same subnet.
+ * - `tunnel`: VXLAN encapsulation.
+ * - `wireguard`: an encrypted tunnel that either side can initiate.
  */
 export type Way = 'link' | 'tunnel' | 'wireguard';
 
-/** Marks our routes among those of the machine. */
+/** The routing protocol number that marks Troupe's routes. */
 export const PROTOCOL = 84;
 
-/** `mark`: seven hexadecimal digits. */
+/** `mark` is the cluster's seven hexadecimal digits. */
 export const tunnelDevice = (mark: string): string => `vxlan${mark}`;
-/** machine-address.ts tells it from a machine's own. */
+/** machine-address.ts relies on this name to distinguish the interface from the machine's own. */
 export const wireguardDevice = (mark: string): string => `wg-${mark}`;
 export const metricOf = (mark: string): number => Number.parseInt(mark, 16);
 
 export interface OwnSide {
-  /** The interface of the tunnel. */
+  /** The VXLAN interface. */
   readonly device: string;
   readonly wireguard: string;
-  /** Tells the routes of one cluster from those of another. */
+  /** The route metric, which distinguishes one cluster's routes from another's. */
   readonly metric: number;
 }
 
-/** What programs need to know of a family. */
+/** Command-line details that depend on the address family. */
 interface FamilyOfPrograms {
   readonly bits: number;
   readonly flag: string;
-  /** To each address that a machine is given. */
+  /** The suffix of each command that adds an address. */
   readonly added: string;
   readonly tables: 'iptables' | 'ip6tables';
 }
 
 export const families: Readonly<Record<IpFamily, FamilyOfPrograms>> = {
   IPv4: { bits: 32, flag: '-4', added: '', tables: 'iptables' },
-  // Without `nodad` the kernel first asks for a second whether another machine has the address.
+  // Without `nodad`, duplicate address detection delays the address by a second.
   IPv6: { bits: 128, flag: '-6', added: ' nodad', tables: 'ip6tables' },
 };
 
-/** No pod has the first and the last address of a range: by these machines ask each other on either way, whichever the pods take. */
+/**
+ * The first and last address of a range are never given to pods. Machines use them to probe the tunnel and the direct
+ * link, regardless of which path pod traffic takes.
+ */
 export const tunnelEnd = ({ family, base }: IpRange): string => ipText({ family, value: base });
 export const linkEnd = (range: IpRange): string =>
   ipText({ family: range.family, value: range.base + sizeOf(range) - 1n });
 
-/** Made of its range, so nobody has to be told of it: of what ranges that are paired have in common. */
+/**
+ * Derives the tunnel's MAC address from the pod range, so it need not be published. Uses the low 32 bits, which paired
+ * IPv4 and IPv6 ranges share.
+ */
 export function macOf({ base }: IpRange): string {
   const bytes = [24n, 16n, 8n, 0n].map((shift) => ((base >> shift) & 255n).toString(16).padStart(2, '0'));
   return ['02', '54', ...bytes].join(':');
 }
 
-/** What the receiving machine knows its cluster's packets by: another number for each range. */
+/**
+ * Returns the VXLAN network identifier (VNI) by which the receiving machine recognizes its cluster's packets. It
+ * differs for each range.
+ */
 export const tunnelNumber = ({ family, base, bits }: IpRange): number =>
   Number((base >> BigInt(families[family].bits - bits)) & 0xffffffn);
 
-/** How a machine is reached. */
+/** The state of the paths to a peer. */
 export interface Ways {
-  /** That of pods. */
+  /** The path that pod traffic takes. */
   readonly way: Way;
-  /** These lead there, if only to see whether they do. */
+  /** The paths that are configured, if only for probing. */
   readonly setUp: ReadonlySet<Way>;
-  /** No way does. */
+  /** No path works. */
   readonly isLost: boolean;
 }
 
-/** Destination → its route, in the order in which the kernel takes them: the way to a tunnel's end before what goes by it. `by`: who leads there, where the machine itself is out of reach. */
+/**
+ * Returns destination → route in installation order: the route to a tunnel endpoint precedes the routes that use it.
+ * `by` is the relay for a peer that is not directly reachable.
+ */
 export function routesTo(peer: Peer, { way, setUp }: Ways, own: OwnSide, by?: Hop): Map<string, string> {
   const end = `proto ${PROTOCOL} metric ${own.metric}`;
   const { range, next } = peer;
@@ -97,7 +117,7 @@ function gatewayAt({ peer, way }: Hop, { device, wireguard }: OwnSide): string {
   return way === 'tunnel' ? `via ${tunnelEnd(peer.range)} dev ${device} onlink` : `dev ${wireguard}`;
 }
 
-/** Where the tunnel finds it: a line for `ip`, and one for `bridge`. */
+/** Returns a peer's VXLAN entries: a neighbor entry for `ip` and a forwarding entry for `bridge`. */
 export function tunnelEntries({ range, machine }: Peer, { device }: OwnSide): { ip: string; bridge: string } {
   const mac = macOf(range);
   return {
@@ -106,11 +126,11 @@ export function tunnelEntries({ range, machine }: Peer, { device }: OwnSide): { 
   };
 }
 
-/** `listed`: what `ip route show proto 84` says. The destinations of one cluster. */
+/** Returns one cluster's route destinations. `listed` is the output of `ip route show proto 84`. */
 export const destinationsIn = (listed: string, metric: number): string[] =>
   routesIn(listed, metric).map(([destination]) => destination!);
 
-/** The same, with their ways. */
+/** Like `destinationsIn`, but maps each destination to its path. */
 export function waysIn(listed: string, { device, wireguard, metric }: OwnSide): Map<string, Way> {
   const wayOf = (words: readonly string[]): Way =>
     words.includes(wireguard) ? 'wireguard' : words.includes(device) ? 'tunnel' : 'link';

@@ -1,4 +1,4 @@
-/** The ways to other machines' pods, for each family of addresses that this machine's pods have. */
+/** Maintains the paths to other machines' pods for each address family that this machine's pods use. */
 import { networkInterfaces } from 'node:os';
 import type { PodRangeItem } from '../../../schemas/messages/pod-ranges-feed.js';
 import { type IpRange, parseIpRange } from '../../../schemas/go/ip-address.js';
@@ -8,10 +8,10 @@ import { Tunnel } from './tunnel.js';
 
 export interface PodPathsOptions
   extends Pick<MachinePathsOptions, 'mtuBytes' | 'mark' | 'clock' | 'logger' | 'wireguard'> {
-  /** Its own addresses. */
+  /** This machine's own addresses. */
   readonly machine: string;
   readonly machine6: string | undefined;
-  /** Those of this machine's pods. */
+  /** This machine's pod ranges. */
   readonly pods: string;
   readonly pods6?: string | undefined;
 }
@@ -35,9 +35,9 @@ export class PodPaths {
     return new PodPaths(options, four, six);
   }
 
-  /** `others`: all nodes but this one. */
+  /** `others` lists all nodes except this one. */
   set(others: readonly PodRangeItem[], isHub = false): void {
-    // Another agent of this machine joins its pods itself.
+    // Other agents on this machine install the routes to their own pods.
     const far = others.filter((item) => !this.#isHere(item));
     this.four.set(
       far.flatMap((item) => this.#peerAt(item.range, item.machine, item)),
@@ -49,7 +49,11 @@ export class PodPaths {
     );
   }
 
-  /** Machines behind different routers may have the same address, but not the same key. Where that is another agent here, its pods' own routes come first. */
+  /**
+   * Machines behind different NAT routers may share an address but never a key, so with WireGuard an equal address
+   * counts as remote. If that peer is in fact an agent on this machine, its more specific per-pod routes take
+   * precedence.
+   */
   #isHere({ machine, key }: PodRangeItem): boolean {
     return machine === this.options.machine && (key === undefined || this.options.wireguard === undefined);
   }
@@ -62,13 +66,13 @@ export class PodPaths {
     return [{ range, machine, next: isOwn ? undefined : next, ...(wireguard && { key, isHub: isHub ?? false }) }];
   }
 
-  /** Everything stays on the machine as it is. */
+  /** Leaves the routes and interfaces in place. */
   async stop(): Promise<void> {
     await Promise.all([this.four.stop(), this.six?.stop()]);
   }
 }
 
-/** Those that others may be on, too. */
+/** Returns the subnets of the machine's address, which other machines may share. */
 function networksOf(machine: string | undefined): IpRange[] {
   const lists = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   return lists.flatMap(({ address, cidr }) => (address === machine && cidr ? (parseIpRange(cidr) ?? []) : []));

@@ -1,4 +1,7 @@
-/** Whom WireGuard leads to, and who passes on what is for machines that no way leads to: two that only dial out reach each other by a control machine. Pure. */
+/**
+ * Computes the WireGuard peers, and the relay for machines that no path reaches: two machines that can only make
+ * outbound connections communicate through a control-plane node. Pure.
+ */
 import { ipRangeText } from '../../../schemas/go/ip-address.js';
 import type { Hop, Peer, Ways } from './peer-lines.js';
 import type { SealedPeers } from './wireguard-peers.js';
@@ -8,7 +11,10 @@ export interface KnownPeer {
   readonly choice: { readonly ways: Ways };
 }
 
-/** Machine → by whom it is reached. Both sides find the same hub, since either one takes what is the other's from there alone. A hub sends nobody to another: it might come back. */
+/**
+ * Maps each unreachable peer to its relay. Both sides must choose the same hub, because each accepts the other's
+ * packets only from that hub. A hub never uses another hub, which could cause a loop.
+ */
 export function hopsTo(all: readonly KnownPeer[], isHub: boolean): ReadonlyMap<Peer, Hop> {
   const lost = isHub ? [] : all.filter(({ choice }) => choice.ways.isLost);
   const hubs = all.filter(({ peer, choice }) => peer.isHub && !choice.ways.isLost);

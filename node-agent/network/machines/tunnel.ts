@@ -1,4 +1,6 @@
-/** This machine's end of the tunnels to all others (VXLAN). One interface carries the pods of both families, and travels by IPv4. */
+/**
+ * This machine's VXLAN interface to all other machines. One interface carries pod traffic of both families over IPv4.
+ */
 import type { IpRange } from '../../../schemas/go/ip-address.js';
 import { runProgram } from '../machine-program.js';
 import { macOf, tunnelNumber } from './peer-lines.js';
@@ -7,9 +9,9 @@ const VXLAN_PORT = 4_789;
 
 export interface TunnelOptions {
   readonly device: string;
-  /** The addresses of IPv4 that this machine's pods have. */
+  /** This machine's IPv4 pod range. */
   readonly range: IpRange;
-  /** Its own. */
+  /** This machine's own address. */
   readonly machine: string;
   readonly mtuBytes: number;
 }
@@ -19,7 +21,7 @@ export class Tunnel {
 
   constructor(private readonly options: TunnelOptions) {}
 
-  /** Repeatable. That of an earlier agent carries connections, and stays. */
+  /** Idempotent. A matching interface from a previous agent is kept, since it carries live connections. */
   open(): Promise<void> {
     this.#opening ??= this.#make().catch((error: Error) => {
       this.#opening = undefined;

@@ -1,36 +1,37 @@
 /**
- * Finds the way to one other machine. On one network plain routes cost nothing, but some clouds and switches drop packets whose addresses they don't know, and a firewall may let
- * a machine only dial out. So both machines ask each other on every way that they have set up, and an answer counts only where the other one gets answers, too: both must find the
- * same. Pure.
+ * Chooses the path to one peer. Direct routes on a shared subnet have no overhead, but some clouds and switches drop
+ * packets with unknown addresses, and a firewall may allow only outbound connections. Both machines therefore probe
+ * every configured path. A reply counts only if the peer also receives replies, so that both choose the same path.
+ * Pure.
  */
 import type { Way, Ways } from './peer-lines.js';
 
-/** Single packets may be lost, and a machine may just be starting. */
+/** Unanswered rounds before the next path is tried. Single packets may be lost, and the peer may still be starting. */
 const SILENT_ROUNDS = 3;
-/** Then it is probably off. */
+/** After this many unanswered rounds, the peer is probably down. */
 const HOPELESS_ROUNDS = 10;
 
 export interface WayFacts {
-  /** On a network of this machine. */
+  /** The peer is on one of this machine's subnets. */
   readonly isBeside: boolean;
   /** Both machines have WireGuard. */
   readonly isSealable?: boolean;
-  /** The way that an earlier agent has left in force. */
+  /** The path that the previous agent left in use. */
   readonly left?: Way | undefined;
-  /** And that led by another machine. */
+  /** That path went through a hub. */
   readonly isByHub?: boolean;
 }
 
 export class WayChoice {
-  /** Those that it may have, the cheapest first. */
+  /** The candidate paths, cheapest first. */
   readonly #all: readonly Way[];
-  /** Rounds without an answer that counts, by each that is set up. */
+  /** For each configured path, the number of rounds without a reply that counts. */
   readonly #silent = new Map<Way, number>();
-  /** The same without any answer. */
+  /** For each configured path, the number of rounds without any reply. */
   readonly #deaf = new Map<Way, number>();
   readonly #heard = new Set<Way>();
   #way: Way;
-  /** The same by the way of pods. */
+  /** The number of rounds without a reply on the path that pod traffic takes. */
   #silentWay = 0;
   #isAnswered = false;
 
@@ -39,7 +40,7 @@ export class WayChoice {
     const start = Math.max(0, left === undefined ? 0 : this.#all.indexOf(left));
     this.#way = this.#all[start]!;
     if (isByHub) this.#silentWay = HOPELESS_ROUNDS;
-    // Better ways were silent when this one was chosen.
+    // The cheaper paths were unresponsive when this path was chosen.
     this.#all.slice(0, start + 1).forEach((way, i) => void this.#silent.set(way, i < start ? SILENT_ROUNDS : 0));
   }
 
@@ -47,28 +48,28 @@ export class WayChoice {
     return { way: this.#way, setUp: new Set(this.#silent.keys()), isLost: this.#isLost };
   }
 
-  /** Where there is one way alone, nothing hangs on an answer. */
+  /** Whether to probe. With a single candidate path, there is nothing to decide. */
   get isAsked(): boolean {
     return this.#all.length > 1;
   }
 
-  /** Pods may not get there yet: the next round should be soon. */
+  /** Whether the peer's pods may still be unreachable, so that the next round should come soon. */
   get isOpen(): boolean {
     return this.isAsked && !this.#isAnswered && this.#silentWay < HOPELESS_ROUNDS;
   }
 
-  /** `isDeaf`: the other machine gets no answers from this one. */
+  /** Records a reply. `isDeaf` means that the peer receives no replies from this machine. */
   hear(way: Way, isDeaf = false): void {
     this.#deaf.delete(way);
     if (!isDeaf) this.#heard.add(way);
   }
 
-  /** To be told with answers. */
+  /** Whether this machine receives no replies on the path. Sent to the peer in each reply. */
   isDeaf(way: Way): boolean {
     return (this.#deaf.get(way) ?? 0) > SILENT_ROUNDS;
   }
 
-  /** After each round of questions. Answers whether the ways are others now. */
+  /** Call after each round of probes. Returns whether `ways` changed. */
   endRound(): boolean {
     const heard = new Set(this.#heard);
     this.#heard.clear();
@@ -84,14 +85,17 @@ export class WayChoice {
     return before !== this.#text;
   }
 
-  /** The cheapest that answers, once all before it have been silent for some rounds; then the next one is set up. */
+  /**
+   * Picks the cheapest responsive path once all cheaper ones have been silent for several rounds. If all configured
+   * paths are silent, configures the next one.
+   */
   #choose(heard: ReadonlySet<Way>): void {
     for (const way of this.#all) {
       const rounds = this.#silent.get(way);
       if (rounds === undefined) return void this.#silent.set(way, 0);
       if (heard.has(way)) {
         this.#way = way;
-        // Machines keep it open by packets of their own.
+        // Stop using WireGuard, which would otherwise keep sending keepalives.
         if (way !== 'wireguard') this.#silent.delete('wireguard');
         return;
       }
@@ -99,7 +103,10 @@ export class WayChoice {
     }
   }
 
-  /** None of the ways leads there, so another machine may. Without WireGuard it is as likely that only the questions are dropped. */
+  /**
+   * Whether no path works, so that a relay should be tried. Without WireGuard, it is just as likely that only the
+   * probes are dropped.
+   */
   get #isLost(): boolean {
     return this.#all.includes('wireguard') && this.#silentWay >= HOPELESS_ROUNDS;
   }

@@ -1,22 +1,25 @@
-/** Machines ask each other whether a way works, by packets as long as the longest of pods. An answer is no longer than its question, and only other machines of the cluster get one. */
+/**
+ * Probes whether a path to another machine works, using UDP packets as large as the pod MTU. To prevent amplification,
+ * a reply is no larger than its probe and is sent only to machines of the cluster.
+ */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 
 const WAYS_PORT = 6_784;
-/** The headers of IP and UDP take so much. */
+/** The combined size of the IP and UDP headers. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
 const [QUESTION, ANSWER] = [1, 2];
-/** The second byte of an answer, where the machine that gives it gets none itself. */
+/** The second byte of a reply whose sender receives no replies itself. */
 const DEAF = 1;
 
 export interface WayQuestionsOptions {
-  /** The machine's end of one way. */
+  /** This machine's endpoint address for the path. */
   readonly address: string;
   readonly mtuBytes: number;
-  /** Whether this address is another machine's end of the same way. */
+  /** Whether the address is a peer's endpoint of the same path. */
   readonly isPeer: (address: string) => boolean;
   readonly onAnswer: (address: string, isDeaf: boolean) => void;
-  /** Whether this machine gets no answers from there. */
+  /** Whether this machine receives no replies from the address. */
   readonly isDeaf: (address: string) => boolean;
 }
 
@@ -31,10 +34,10 @@ export class WayQuestions {
       if (message[0] === QUESTION) this.#send(ANSWER, address, options.isDeaf(address) ? DEAF : 0);
       else if (message[0] === ANSWER) options.onAnswer(address, message[1] === DEAF);
     });
-    socket.on('error', () => {}); // What can't be sent stays without an answer.
+    socket.on('error', () => {}); // A failed send is treated as an unanswered probe.
   }
 
-  /** Rejects where the address or port can't be had. */
+  /** Rejects if the address or port cannot be bound. */
   static async open(options: WayQuestionsOptions): Promise<WayQuestions> {
     const type = options.address.includes(':') ? 'udp6' : 'udp4';
     const socket = createSocket(type);

@@ -1,29 +1,34 @@
-/** What the program `wg` is told of other machines, and what it says of them. Pure. */
+/** Builds `wg` arguments for peers and parses the output of `wg show`. Pure. */
 
 export const WIREGUARD_PORT = 6_785;
-/** A machine behind a router stays reachable while packets come so often. */
+/** The keepalive interval, which keeps a machine behind NAT reachable. */
 const KEEPALIVE_S = 25;
-/** Then one of them was lost, and the next is late. */
+/** After this much silence, one keepalive was lost and the next is overdue. */
 const SILENT_S = 40;
-/** Both make new keys after two minutes, and throw the old ones away after three. */
+/** WireGuard rekeys after two minutes and discards session keys after three. */
 const ALIVE_S = 190;
 
 export interface SealedPeer {
-  /** The machine's address, as it tells it: whether others reach it there is to be seen. */
+  /** The address that the peer reports. It may not be reachable there. */
   readonly machine: string;
-  /** The ranges of pods that are there, or behind it. */
+  /** The pod ranges on the peer or relayed through it. */
   readonly ranges: readonly string[];
 }
 
-/** By their keys. */
+/** Keyed by public key. */
 export type SealedPeers = ReadonlyMap<string, SealedPeer>;
 
-/** Who is reached: keys alone say it minutes late. */
+/**
+ * Tracks which peers are reachable by their received bytes. Handshake times alone would reveal a failure minutes late.
+ */
 export class LivingPeers {
-  /** Key → how much had come from there, and since when it is no more. */
+  /** Key → the bytes received from the peer, and when that count last changed. */
   readonly #heard = new Map<string, { readonly bytes: string; readonly atS: number }>();
 
-  /** `dump`: what `wg show DEVICE dump` says; its first line is the machine's own. */
+  /**
+   * Returns the keys of reachable peers. `dump` is the output of `wg show DEVICE dump`, whose first line describes this
+   * machine.
+   */
   in(dump: string, nowS: number): Set<string> {
     const rows = rowsIn(dump);
     for (const { key, bytes } of rows)
@@ -33,7 +38,7 @@ export class LivingPeers {
   }
 }
 
-/** Arguments for `wg set DEVICE`; none where all is as it should be. */
+/** Returns the arguments for `wg set DEVICE`, or none if nothing needs to change. */
 export function peerChanges(dump: string, wanted: SealedPeers, nowS: number): string[] {
   const rows = new Map(rowsIn(dump).map((row) => [row.key, row]));
   const gone = [...rows.keys()].filter((key) => !wanted.has(key));
@@ -42,7 +47,7 @@ export function peerChanges(dump: string, wanted: SealedPeers, nowS: number): st
     ...[...wanted].flatMap(([key, { machine, ranges }]) => {
       const row = rows.get(key);
       const told = row && isSame(row.ranges, ranges) ? [] : ['allowed-ips', ranges.join(',')];
-      // Who has come by itself is where its packets come from.
+      // Keep the endpoint of a connected peer: WireGuard learned it from the peer's packets.
       const place = isAlive(row?.metS, nowS) ? [] : ['endpoint', `${machine}:${WIREGUARD_PORT}`];
       const changes = [...told, ...place];
       return changes.length > 0 ? ['peer', key, 'persistent-keepalive', String(KEEPALIVE_S), ...changes] : [];
@@ -50,7 +55,7 @@ export function peerChanges(dump: string, wanted: SealedPeers, nowS: number): st
   ];
 }
 
-/** Range of pods → the key of the machine that leads there. */
+/** Maps each pod range to the key of the peer that it is routed through. */
 export function leadersIn(dump: string): Map<string, string> {
   return new Map(rowsIn(dump).flatMap(({ key, ranges }) => ranges.map((range): [string, string] => [range, key])));
 }

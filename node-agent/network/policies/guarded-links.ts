@@ -1,4 +1,7 @@
-/** Pods' interfaces whose containers begin only when what network policies forbid is held back, whoever joins them to the network. */
+/**
+ * Wraps pod interfaces so that containers start only once network policies are enforced, whichever implementation
+ * connects the pod.
+ */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { policyFeed } from '../../../networking/policies/policy-feed.js';
@@ -35,7 +38,7 @@ export class GuardedLinks implements PodInterfaces {
     return new GuardedLinks(links, options, file, await file.load());
   }
 
-  /** Before the first pod. */
+  /** Must be called before the first pod starts. */
   follow(feeds: Pick<HeardFeeds, 'hear' | 'onAnswered' | 'areUnsupported'>): void {
     const { clusterId, clock, logger } = this.options;
     const openRules = async () => {
@@ -56,7 +59,7 @@ export class GuardedLinks implements PodInterfaces {
     this.#policies = policies;
   }
 
-  /** The rules stay as they are. */
+  /** Leaves the rules in place. */
   async stop(): Promise<void> {
     await this.#policies?.stop();
   }

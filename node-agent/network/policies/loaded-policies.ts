@@ -1,4 +1,7 @@
-/** What the table has, as this agent has made it, and the commands that lead from there to what it should have. A pod that comes or goes elsewhere is one element. */
+/**
+ * Tracks what this agent has loaded into the policy table and computes the commands that bring it to the desired state.
+ * Adding or removing a remote pod changes a single set element.
+ */
 import { type PolicyItem, readMember, readPolicies } from '../../../networking/policies/policy-feed.js';
 import { changeCommands } from '../services/element-changes.js';
 import type { HeldAddress } from './policy-rules.js';
@@ -15,14 +18,14 @@ export class LoadedPolicies {
 
   constructor(private readonly table: string) {}
 
-  /** For a table that has nothing yet. */
+  /** Returns the commands that fill an empty table. */
   all(items: Items, held: Iterable<HeldAddress>): string[] {
     this.#rules = NOTHING;
     this.#members.clear();
     return this.change(items, [], held);
   }
 
-  /** `keys`: of the items that may be others now. */
+  /** Returns the commands for an incremental update. `keys` identifies the items that may have changed. */
   change(items: Items, keys: Iterable<string>, held: Iterable<HeldAddress>): string[] {
     const { table } = this;
     const [before, after] = [this.#rules, tableRules(readPolicies(items), held)];
@@ -51,7 +54,10 @@ export class LoadedPolicies {
     });
   }
 
-  /** Members may come before the rules that mention their set, and go after them: they are of use only while it is there. */
+  /**
+   * Members may arrive before the rules that reference their set and outlive those rules. They are loaded only while
+   * the set exists.
+   */
   #memberCommands(items: Items, keys: Iterable<string>, sets: SetChanges): string[] {
     const [gone, added] = [new Map<string, string>(), new Map<string, string>()];
     const look = (key: string, isOfSet: (set: string) => boolean) => {
@@ -79,6 +85,6 @@ interface SetChanges {
   readonly gone: ReadonlySet<string>;
 }
 
-/** Those that only the first has. */
+/** Returns the names in `some` that are not in `others`. */
 const without = (some: Iterable<string>, others: { has(name: string): boolean }): readonly string[] =>
   [...some].filter((name) => !others.has(name));

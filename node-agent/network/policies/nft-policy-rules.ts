@@ -1,4 +1,4 @@
-/** Network policies by nftables, difference by difference. */
+/** Enforces network policies with nftables, applying changes incrementally. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { PolicyItem } from '../../../networking/policies/policy-feed.js';
@@ -8,7 +8,7 @@ import { LoadedPolicies } from './loaded-policies.js';
 import type { HeldAddress, PolicyRules } from './policy-rules.js';
 import { tableText } from './policy-table.js';
 
-/** What is longer goes to a process of its own, which reads it as a file. */
+/** Longer batches go to a separate `nft -f` process instead of the interactive session. */
 const LINE_CHARS_MAX = 32_768;
 
 export class NftPolicyRules implements PolicyRules {
@@ -34,7 +34,7 @@ export class NftPolicyRules implements PolicyRules {
     await runProgram('nft', ['-f', '-'], `${[...whole, ...this.#loaded.all(items, held)].join('\n')}\n`);
   }
 
-  /** Whatever is wrong with the table, all of it in one transaction puts it right. */
+  /** If the incremental update fails, reloads the whole table in one transaction. */
   async change(
     items: ReadonlyMap<string, PolicyItem>,
     keys: Iterable<string>,
@@ -60,8 +60,8 @@ export class NftPolicyRules implements PolicyRules {
   }
 }
 
-/** Repeatable. */
+/** Idempotent. */
 export async function removePolicies(table: string): Promise<void> {
-  // Only one that is there can be deleted.
+  // Declare the table first, because deleting a missing table fails.
   await runProgram('nft', ['-f', '-'], `table inet ${table}\ndelete table inet ${table}\n`);
 }
