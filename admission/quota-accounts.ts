@@ -4,7 +4,7 @@
  * one that stops must not cancel the charges of others.
  */
 import { resourceQuota } from '../schemas/kinds/core/resource-quota.js';
-import { chargesOf, whyRefused } from '../schemas/kinds/quota/charges.js';
+import { chargesOf, findQuotaViolation } from '../schemas/kinds/quota/charges.js';
 import type { ResourceQuota } from '../schemas/kinds/quota/quota-usage.js';
 import { quota as limits } from '../schemas/limits.js';
 import type { Charge, SettledCharge } from '../schemas/messages/quota-accounting.js';
@@ -36,7 +36,7 @@ export class QuotaAccounts {
     batch.charges.push(charge);
     const { quota, charged } = await batch.answer;
     if (charged.has(charge.id)) return undefined;
-    return whyRefused(quota, charge) ?? `quota ${quota.metadata.name} has changed; please try again`;
+    return findQuotaViolation(quota, charge) ?? `quota ${quota.metadata.name} has changed; please try again`;
   }
 
   async settle(key: ObjectKey, settled: SettledCharge): Promise<void> {

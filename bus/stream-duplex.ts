@@ -6,7 +6,7 @@ import type { BusStream } from './stream.js';
  * An error from the peer destroys the Duplex with that error, and a clean close ends its readable side. Destroying the
  * Duplex closes the stream.
  */
-export function duplexOf(stream: BusStream, channel: number): Duplex {
+export function toDuplex(stream: BusStream, channel: number): Duplex {
   const frames = stream.frames[Symbol.asyncIterator]();
   const duplex = new Duplex({
     read: () => void readNext(),

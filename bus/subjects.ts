@@ -1,6 +1,6 @@
 /**
  * All subjects of the bus. Object names contain dots, so they are never used verbatim as tokens. On NATS, every subject
- * is prefixed with the cluster name. See nats/wire-subjects.ts for reply and stream subjects, and rights.ts for
+ * is prefixed with the cluster name. See nats/wire-subjects.ts for reply and stream subjects, and permissions.ts for
  * permissions.
  */
 
@@ -39,7 +39,7 @@ export const changesSubject = (type: string): string => `changes.${type.replaceA
 export const headsSubject = 'heads';
 
 /** Gateway → hosts: the store was restarted, replaced or restored, so a host must bump the store generation. */
-export const raiseSubject = 'raise';
+export const generationBumpSubject = 'raise';
 
 /** Host ↔ host: announcements, shard handover requests and releases (schemas/messages/hosts.ts). */
 export const hostsSubject = 'hosts';

@@ -17,7 +17,7 @@ export function newUserKey(): UserKey {
 }
 
 /** Throws if the text is not a user seed. */
-export function userKeyOf(seed: string): UserKey {
+export function parseUserSeed(seed: string): UserKey {
   const publicKey = nkeys.fromSeed(new TextEncoder().encode(seed.trim())).getPublicKey();
   if (!publicKey.startsWith('U')) throw new Error('the key is not a NATS user key');
   return { seed: seed.trim(), publicKey };

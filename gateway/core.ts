@@ -8,19 +8,19 @@ import type { Duplex } from 'node:stream';
 import type { RemoteApi } from '../runtime/aggregation/remote-api.js';
 import type { Authenticator } from './access/authenticator.js';
 import type { AccessAttributes } from './access/authorizer.js';
-import { pathAccess, resourceAccess, targetAccess } from './access/asked-access.js';
+import { pathAttributes, resourceAttributes, requestAttributes } from './access/request-attributes.js';
 import { RequestAccess } from './access/request-access.js';
 import type { User } from './access/user.js';
 import type { Aggregator } from './aggregation/aggregator.js';
 import type { ApiRequest, ApiResponse, RequestHandler } from './api-request.js';
-import { encodedError } from './encode.js';
+import { encodeErrorResponse } from './encode.js';
 import { type Discovery, isPublic } from './discovery/discovery.js';
 import type { RequestMetrics } from './discovery/request-metrics.js';
-import type { Visit } from './fairness/visit.js';
+import type { FlowTicket } from './fairness/flow-ticket.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
 import { Query, queryOf, splitTarget } from './query.js';
 import { wantsPretty } from './negotiation.js';
-import type { GatewayParts, ResourceCall } from './resource-call.js';
+import type { GatewayDependencies, ResourceCall } from './resource-call.js';
 import { parseResourcePath, type ResourcePath } from './resource-path.js';
 import { JSON_TYPE } from './respond.js';
 import { Versions } from './versions/versions.js';
@@ -38,7 +38,7 @@ export class ApiServer implements RequestHandler {
   readonly #access: RequestAccess;
 
   constructor(
-    readonly parts: GatewayParts,
+    readonly parts: GatewayDependencies,
     authenticator: Authenticator,
     private readonly discovery: Discovery,
     private readonly metrics: RequestMetrics,
@@ -61,7 +61,7 @@ export class ApiServer implements RequestHandler {
       const renewal = accessLease && !isPublic(request.method, path) ? accessLease.held() : undefined;
       if (renewal) await renewal;
       const remote = this.aggregator?.apiOf(request.target);
-      if (remote) return leave(visit, await this.#passOn(remote, request, startedMs, visit));
+      if (remote) return leave(visit, await this.#proxy(remote, request, startedMs, visit));
       const resource = parseResourcePath(path);
       if (!resource) return leave(visit, await this.#handleOther(request, path, query, visit));
       const found = this.#route(request, resource, query, warnings, visit);
@@ -75,7 +75,7 @@ export class ApiServer implements RequestHandler {
       this.#observe(label, type, response.status, startedMs);
       return leave(visit, response);
     } catch (error) {
-      const response = withWarnings(await encodedError(this.#noted(error, request), request), warnings);
+      const response = withWarnings(await encodeErrorResponse(this.#noted(error, request), request), warnings);
       this.#observe(label, type, response.status, startedMs);
       return leave(visit, response);
     }
@@ -105,17 +105,17 @@ export class ApiServer implements RequestHandler {
     return this.aggregator?.apiOf(target) !== undefined;
   }
 
-  async #passOn(api: RemoteApi, request: ApiRequest, startedMs: number, visit?: Visit): Promise<ApiResponse> {
+  async #proxy(api: RemoteApi, request: ApiRequest, startedMs: number, visit?: FlowTicket): Promise<ApiResponse> {
     const response = await this.aggregator!.pass(api, request, await this.#remoteUserOf(request, visit));
     this.#observe(request.method, `.${api.group}`, response.status, startedMs);
     return response;
   }
 
   /** Authenticates and authorizes a request for an aggregated API, whose server also applies its own rules. */
-  async #remoteUserOf(request: ApiRequest, visit?: Visit): Promise<User> {
+  async #remoteUserOf(request: ApiRequest, visit?: FlowTicket): Promise<User> {
     const user = await this.#access.userOf(request);
     const { path, query } = splitTarget(request.target);
-    const asked = targetAccess(user, request.method, path, query);
+    const asked = requestAttributes(user, request.method, path, query);
     await visit?.enter(asked);
     await this.#access.authorize(asked, request.audit);
     return user;
@@ -132,9 +132,9 @@ export class ApiServer implements RequestHandler {
     return error;
   }
 
-  async #handleOther(request: ApiRequest, path: string, query: string, visit?: Visit): Promise<ApiResponse> {
+  async #handleOther(request: ApiRequest, path: string, query: string, visit?: FlowTicket): Promise<ApiResponse> {
     if (this.parts.anonymous || !isPublic(request.method, path)) {
-      const asked = pathAccess(await this.#access.userOf(request), request.method, path);
+      const asked = pathAttributes(await this.#access.userOf(request), request.method, path);
       await visit?.enter(asked);
       await this.#access.authorize(asked, request.audit);
     }
@@ -148,31 +148,36 @@ export class ApiServer implements RequestHandler {
     path: ResourcePath,
     queryText: string,
     warnings: string[],
-    visit?: Visit,
+    visit?: FlowTicket,
   ): Routed | Promise<Routed> {
     const query = queryOf(queryText);
     const known = this.#access.known(request);
-    if (!known) return this.#routeLate(request, path, query, warnings, visit);
-    const asked = resourceAccess(known, request.method, path, query);
-    const late = this.#letIn(asked, query, request, visit);
+    if (!known) return this.#routeLazily(request, path, query, warnings, visit);
+    const asked = resourceAttributes(known, request.method, path, query);
+    const late = this.#admitRequest(asked, query, request, visit);
     const route = () => this.#actionFor(known, request, path, query, warnings);
     return late ? late.then(route) : route();
   }
 
-  async #routeLate(
+  async #routeLazily(
     request: ApiRequest,
     path: ResourcePath,
     query: Query,
     warnings: string[],
-    visit?: Visit,
+    visit?: FlowTicket,
   ): Promise<Routed> {
     const user = await this.#access.userOf(request);
-    await this.#letIn(resourceAccess(user, request.method, path, query), query, request, visit);
+    await this.#admitRequest(resourceAttributes(user, request.method, path, query), query, request, visit);
     return this.#actionFor(user, request, path, query, warnings);
   }
 
   /** Applies priority and fairness, then authorization. Returns undefined if neither has to wait. */
-  #letIn(asked: AccessAttributes, query: Query, { audit }: ApiRequest, visit?: Visit): void | Promise<void> {
+  #admitRequest(
+    asked: AccessAttributes,
+    query: Query,
+    { audit }: ApiRequest,
+    visit?: FlowTicket,
+  ): void | Promise<void> {
     const wait = visit?.enter(asked, query);
     return wait ? wait.then(() => this.#access.authorize(asked, audit)) : this.#access.authorize(asked, audit);
   }
@@ -213,7 +218,7 @@ export class ApiServer implements RequestHandler {
   }
 }
 
-const leave = (visit: Visit | undefined, response: ApiResponse) => visit?.leave(response) ?? response;
+const leave = (visit: FlowTicket | undefined, response: ApiResponse) => visit?.leave(response) ?? response;
 
 /** Indents a JSON response if the client wants pretty output. */
 function asRead(response: ApiResponse, request: ApiRequest, query: string): ApiResponse {

@@ -11,17 +11,17 @@ function joined(body: Uint8Array | readonly Uint8Array[]): Buffer {
 }
 
 /** Compact JSON is passed through synchronously. YAML and indented JSON, which are rarely needed, are converted. */
-export function encoded(
+export function encodeResponse(
   status: number,
   json: Uint8Array | readonly Uint8Array[],
   negotiated: Negotiated,
   headers?: ResponseHeaders,
 ): BodyResponse | Promise<BodyResponse> {
   const isAsItIs = negotiated.encoding === 'json' && !negotiated.pretty;
-  return isAsItIs ? bytesResponse(status, json, JSON_TYPE, headers) : forPeople(status, json, negotiated, headers);
+  return isAsItIs ? bytesResponse(status, json, JSON_TYPE, headers) : humanReadable(status, json, negotiated, headers);
 }
 
-async function forPeople(
+async function humanReadable(
   status: number,
   json: Uint8Array | readonly Uint8Array[],
   negotiated: Negotiated,
@@ -36,13 +36,13 @@ async function forPeople(
 }
 
 /** Encodes an error in the format that the client accepts, or as JSON if it accepts none of ours. Never rejects. */
-export async function encodedError(error: unknown, request: ApiRequest): Promise<BodyResponse> {
+export async function encodeErrorResponse(error: unknown, request: ApiRequest): Promise<BodyResponse> {
   const { status, headers, body } = errorResponse(error);
   if (headers['content-type'] !== JSON_TYPE) return { status, headers, body };
   const { 'content-type': _type, ...others } = headers;
   try {
     const [, pretty = ''] = /[?&]pretty=([^&]*)/.exec(request.target) ?? [];
-    return await encoded(status, body, negotiate(request, pretty, ['object']), others);
+    return await encodeResponse(status, body, negotiate(request, pretty, ['object']), others);
   } catch {
     return { status, headers, body };
   }

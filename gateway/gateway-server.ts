@@ -2,7 +2,7 @@
 import { Authenticator, type TokenVerifier } from './access/authenticator.js';
 import { AllowAuthenticated, type Authorizer } from './access/authorizer.js';
 import { CertificateValidity } from './access/certificate-validity.js';
-import { type AggregationParts, Aggregator } from './aggregation/aggregator.js';
+import { type AggregationDependencies, Aggregator } from './aggregation/aggregator.js';
 import type { RequestHandler } from './api-request.js';
 import { ApiServer } from './core.js';
 import { Discovery } from './discovery/discovery.js';
@@ -11,20 +11,20 @@ import { HealthResults } from './discovery/health-results.js';
 import { RequestMetrics } from './discovery/request-metrics.js';
 import type { VersionInfo } from './discovery/version.js';
 import { HttpsServer, type TlsFiles } from './http/https-server.js';
-import { LateHttpsServer } from './http/late-https-server.js';
+import { LazyHttpsServer } from './http/lazy-https-server.js';
 import { NodeServer } from './nodes/node-server.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
 import { advertisedHostOf, joinHostPort } from '../schemas/addresses/listen-address.js';
-import type { GatewayParts } from './resource-call.js';
+import type { GatewayDependencies } from './resource-call.js';
 import { WatchHubs } from './watch/watch-hubs.js';
 
-/** The gateway's dependencies. It creates the remaining GatewayParts itself. */
-export interface GatewayOptions extends Omit<GatewayParts, 'watches' | 'authorizer' | 'post'> {
+/** The gateway's dependencies. It creates the remaining GatewayDependencies itself. */
+export interface GatewayOptions extends Omit<GatewayDependencies, 'watches' | 'authorizer' | 'post'> {
   readonly version: VersionInfo;
   /** Required for calling webhooks. */
   readonly post?: PostJson;
   /** Without it, aggregated APIs respond with 404. */
-  readonly aggregation?: AggregationParts;
+  readonly aggregation?: AggregationDependencies;
   readonly authorizer?: Authorizer;
   readonly tokenVerifier?: TokenVerifier;
   readonly healthChecks?: readonly HealthCheck[];
@@ -44,7 +44,7 @@ export class GatewayCore {
   readonly metrics: RequestMetrics;
   readonly authenticator: Authenticator;
   #address = 'localhost:6443';
-  #isEnding = false;
+  #isStopping = false;
 
   constructor(options: GatewayOptions) {
     const {
@@ -70,7 +70,7 @@ export class GatewayCore {
     const shutdown: HealthCheck = {
       name: 'shutdown',
       endpoints: ['readyz'],
-      failure: () => (this.#isEnding ? 'process is shutting down' : undefined),
+      failure: () => (this.#isStopping ? 'process is shutting down' : undefined),
     };
     const health = new HealthChecks([...(healthChecks ?? []), shutdown], new HealthResults(clock.now()));
     const address = () => this.#address;
@@ -83,7 +83,7 @@ export class GatewayCore {
 
   /** Closes watches cleanly and makes /readyz fail, so that load balancers stop sending requests. */
   end(): void {
-    this.#isEnding = true;
+    this.#isStopping = true;
     this.watches.endAll();
   }
 
@@ -97,7 +97,7 @@ export class GatewayServer {
   readonly core: GatewayCore;
   readonly #api: RequestHandler;
   readonly #https: HttpsServer;
-  readonly #others: LateHttpsServer[] = [];
+  readonly #others: LazyHttpsServer[] = [];
   #tls: TlsFiles;
 
   constructor(options: GatewayOptions, tls: TlsFiles) {
@@ -121,18 +121,18 @@ export class GatewayServer {
   /**
    * Creates a server for a node's kubelet API. The caller starts it on the node's address; it stops with the gateway.
    */
-  serverOfNode(node: string): Pick<LateHttpsServer, 'start'> {
+  serverOfNode(node: string): Pick<LazyHttpsServer, 'start'> {
     const { server, authenticator } = this.core;
     return this.#another(new NodeServer(node, server.parts, authenticator));
   }
 
   /** Creates a server for the same API on another address. The caller starts it; it stops with the gateway. */
-  serverForPods(): Pick<LateHttpsServer, 'start'> {
+  serverForPods(): Pick<LazyHttpsServer, 'start'> {
     return this.#another(this.#api);
   }
 
-  #another(handler: RequestHandler): LateHttpsServer {
-    const made = new LateHttpsServer(handler, this.#tls);
+  #another(handler: RequestHandler): LazyHttpsServer {
+    const made = new LazyHttpsServer(handler, this.#tls);
     this.#others.push(made);
     return made;
   }

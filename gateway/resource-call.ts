@@ -28,7 +28,7 @@ import type { TokenIssuer } from './verbs/token-request.js';
 import type { WatchHubs } from './watch/watch-hubs.js';
 
 /** The dependencies of verbs. */
-export interface GatewayParts {
+export interface GatewayDependencies {
   readonly catalog: KindCatalog;
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;
@@ -65,7 +65,7 @@ export interface GatewayParts {
 }
 
 export interface ResourceCall {
-  readonly parts: GatewayParts;
+  readonly parts: GatewayDependencies;
   readonly request: ApiRequest;
   readonly path: ResourcePath;
   readonly definition: KindDefinition;

@@ -12,7 +12,7 @@ import type { Controller } from '../../runtime/reconcile/controller.js';
 import { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
-import type { NodeFolders } from '../../runtime/reconcile/node-folders.js';
+import type { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import type { NodeHeartbeats } from '../../runtime/reconcile/node-heartbeats.js';
 import { CronJobController } from './workloads/cron-job/cron-job-controller.js';
 import { AggregationController } from './access/aggregation-controller.js';
@@ -31,7 +31,7 @@ import { DefaultClassController } from './storage/default-class-controller.js';
 import { EndpointSliceController } from './networking/endpoints/endpoint-slice-controller.js';
 import { EndpointsController } from './networking/endpoints/endpoints-controller.js';
 import { EphemeralClaimsController } from './storage/ephemeral-claims-controller.js';
-import { FolderProvisioner } from './storage/folder-provisioner.js';
+import { DirectoryProvisioner } from './storage/directory-provisioner.js';
 import { GarbageCollector } from './cleanup/garbage-collector.js';
 import { BalancerPoolController } from './networking/balancer-pool-controller.js';
 import { BalancerReleaseController } from './networking/balancer-release-controller.js';
@@ -60,7 +60,7 @@ import { replicaSetWorkload } from './workloads/replica-set-workload.js';
 import { replicationControllerWorkload } from './workloads/replication-controller-workload.js';
 import { ReservationController } from './networking/reservation-controller.js';
 import { ServiceCidrController } from './networking/service-cidr-controller.js';
-import { Silence } from './nodes/silence.js';
+import { SilentNodes } from './nodes/silent-nodes.js';
 import { ClaimProtectionController, VolumeProtectionController } from './storage/storage-protection-controller.js';
 import { statefulSetWorkload } from './workloads/stateful-set/stateful-set-workload.js';
 import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
@@ -68,12 +68,12 @@ import { WorkloadController } from './workloads/workload-controller.js';
 import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
 
-export interface ControllerDependencies {
+export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
   readonly kinds?: KindCatalog;
   readonly namespaceGuards: NamespaceGuards;
   readonly heartbeats: NodeHeartbeats;
-  readonly folders: Pick<NodeFolders, 'make' | 'remove'>;
+  readonly folders: Pick<NodeDirectories, 'make' | 'remove'>;
   /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
   /** Cluster-wide records, which mark one-time actions as done. */
@@ -97,7 +97,7 @@ export interface ControllerDependencies {
 }
 
 /** Each controller has its own shard, except for those that must run together. */
-export function controllerShards(dependencies: ControllerDependencies): readonly ControllerShard[] {
+export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, folders, usage, records, tokens, nodeGraceMs } = dependencies;
   const {
     apis,
@@ -123,7 +123,7 @@ export function controllerShards(dependencies: ControllerDependencies): readonly
     new ControllerShard(() => [new GarbageCollector(kinds)]),
     new ControllerShard(() => [new PodGarbageCollector()]),
     new ControllerShard(() => {
-      const silence = new Silence();
+      const silence = new SilentNodes();
       return [new NodeLifecycleController(heartbeats, silence, nodeGraceMs), new TaintEvictionController(silence)];
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
@@ -142,7 +142,7 @@ export function controllerShards(dependencies: ControllerDependencies): readonly
     new ControllerShard(() => [new AttachDetachController()]),
     new ControllerShard(() => [new EphemeralClaimsController()]),
     new ControllerShard(() => [new DefaultClassController(records)]),
-    new ControllerShard(() => [new FolderProvisioner(folders)]),
+    new ControllerShard(() => [new DirectoryProvisioner(folders)]),
     new ControllerShard(() => [new EndpointSliceController()]),
     new ControllerShard(() => [new EndpointsController()]),
     new ControllerShard(() => [new MirroringController()]),
@@ -164,6 +164,6 @@ function balancerController(setting: BalancerSetting | undefined): Controller {
 }
 
 /** Creates the controllers of all shards without starting them, for a process that runs them all. */
-export function controllers(dependencies: ControllerDependencies): Controller[] {
+export function controllers(dependencies: ControllerRegistryDependencies): Controller[] {
   return controllerShards(dependencies).flatMap(({ create }) => create());
 }

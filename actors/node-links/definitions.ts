@@ -5,11 +5,11 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { nodeFeeds } from '../../schemas/messages/node-feeds.js';
 import { ConfigWatch } from './config-watch.js';
-import { EdgeSecrets } from './edge-secrets.js';
+import { IngressProxySecrets } from './ingress-proxy-secrets.js';
 import { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
 import { NodeLinkActor } from './node-link-actor.js';
-import { NodeLinkKeeper } from './node-link-keeper.js';
+import { NodeLinkActivator } from './node-link-activator.js';
 import { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodsByNode } from './pods-by-node.js';
 import type { TokenIssuer } from './token-issuer.js';
@@ -38,7 +38,7 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     serviceRange,
     pods: new PodsByNode(caches),
     configs: new ConfigWatch(caches),
-    edge: new EdgeSecrets(views),
+    edge: new IngressProxySecrets(views),
     ...(tokens ? { tokens } : {}),
   };
   return [
@@ -50,7 +50,7 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     {
       type: 'node-link-keeper',
       resident: ['main'],
-      create: (context) => new NodeLinkKeeper(context, heartbeats, feedsOf(context)),
+      create: (context) => new NodeLinkActivator(context, heartbeats, feedsOf(context)),
     },
   ];
 }

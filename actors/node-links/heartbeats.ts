@@ -4,11 +4,11 @@ import { NodeHeartbeats } from '../../runtime/reconcile/node-heartbeats.js';
 
 export class Heartbeats extends NodeHeartbeats {
   readonly #seen = new Map<string, number>();
-  #inTouchSinceMs: number;
+  #connectedSinceMs: number;
 
   constructor(private readonly clock: Clock) {
     super();
-    this.#inTouchSinceMs = clock.monotonic();
+    this.#connectedSinceMs = clock.monotonic();
   }
 
   lastSeen(node: string): number | undefined {
@@ -16,7 +16,7 @@ export class Heartbeats extends NodeHeartbeats {
   }
 
   get inTouchSinceMs(): number {
-    return this.#inTouchSinceMs;
+    return this.#connectedSinceMs;
   }
 
   seen(node: string): void {
@@ -29,6 +29,6 @@ export class Heartbeats extends NodeHeartbeats {
 
   /** Called when the bus or store is available again, or shards were claimed. Heartbeats may have been missed. */
   backInTouch(): void {
-    this.#inTouchSinceMs = this.clock.monotonic();
+    this.#connectedSinceMs = this.clock.monotonic();
   }
 }

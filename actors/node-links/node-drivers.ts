@@ -21,7 +21,7 @@ const driverOf = ({ name, nodeID, topologyKeys, volumesMax }: NodeDriver) => ({
 });
 
 /** Idempotent. Throws ConflictError if a node label contradicts a driver's topology. */
-export async function keepDrivers(
+export async function reconcileDrivers(
   { client, name }: Pick<ActorContext, 'client' | 'name'>,
   { drivers: told, topology }: Parameters<NodeUpProtocol['storageDrivers']>[0],
 ): Promise<void> {

@@ -25,12 +25,12 @@ import { NodeObject } from './node-object.js';
 import { NodeUsages } from './node-usages.js';
 import { PodFeed } from './pod-feed.js';
 import type { PolicyFeeds } from './policies/policy-feeds.js';
-import { PodReads, type PodReadsParts } from './pod-reads.js';
+import { PodReads, type PodReadsDependencies } from './pod-reads.js';
 import { PodReports } from './pod-reports.js';
 import type { StorageReads } from './storage-reads.js';
 import { ReportOrder } from './report-order.js';
 
-export interface NodeLinkParts extends PodReadsParts {
+export interface NodeLinkActorDependencies extends PodReadsDependencies {
   readonly configs: ConfigWatch;
   readonly heartbeats: Heartbeats;
   readonly feeds: SharedFeeds;
@@ -56,7 +56,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   constructor(
     private readonly self: ActorContext,
-    private readonly parts: NodeLinkParts,
+    private readonly parts: NodeLinkActorDependencies,
   ) {
     const order = new ReportOrder();
     this.#node = new NodeObject(self, parts.caches);
@@ -170,8 +170,8 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   async storageDrivers(message: Message<'storageDrivers'>): Promise<void> {
-    const { keepDrivers } = await import('./node-drivers.js');
-    await keepDrivers(this.self, message);
+    const { reconcileDrivers } = await import('./node-drivers.js');
+    await reconcileDrivers(this.self, message);
   }
 
   /** Loaded lazily, because few nodes have CSI drivers. */

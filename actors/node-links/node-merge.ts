@@ -10,7 +10,7 @@ type Resources = NonNullable<Node['status']>['capacity'];
  * including taints and `unschedulable`. Labels that only an earlier `--node-labels` had are removed, since the previous
  * agent may have registered them again after an administrator changed the flag. Returns undefined if nothing changes.
  */
-export function mergedNode(existing: Node, registered: Node): Node | undefined {
+export function mergeNode(existing: Node, registered: Node): Node | undefined {
   const { [FLAG_LABELS_ANNOTATION]: formerKeys = '', ...otherAnnotations } = existing.metadata.annotations ?? {};
   const former = new Set(formerKeys.split(','));
   const otherLabels = Object.entries(existing.metadata.labels ?? {}).filter(([key]) => !former.has(key));
@@ -24,7 +24,7 @@ export function mergedNode(existing: Node, registered: Node): Node | undefined {
 }
 
 /** The agent's conditions replace those of the same type. The transition time is kept if the status is unchanged. */
-export function mergedNodeStatus(existing: Node, reported: Node['status']): Node['status'] {
+export function mergeNodeStatus(existing: Node, reported: Node['status']): Node['status'] {
   // Drop the stored list, because an empty `volumesInUse` arrives as an absent field.
   const { volumesInUse: _, ...status } = existing.status ?? {};
   const current = (status.conditions ?? []) as Condition[];
@@ -53,7 +53,7 @@ function resourcesOf(existing: Node['status'], { capacity, allocatable, nodeInfo
  * Whether the agent's status must be committed again: another component has set a condition to Unknown, or an extended
  * resource differs between capacity and allocatable.
  */
-export function isDoubted({ status }: Node): boolean {
+export function needsStatusRefresh({ status }: Node): boolean {
   const { conditions, capacity = {}, allocatable = {} } = status ?? {};
   if (((conditions ?? []) as Condition[]).some((condition) => condition.status === 'Unknown')) return true;
   return differ(capacity, allocatable) || differ(allocatable, capacity);

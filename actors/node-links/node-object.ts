@@ -4,7 +4,7 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { leaseRenewMs, renewLease } from './node-lease.js';
-import { isDoubted, mergedNode, mergedNodeStatus } from './node-merge.js';
+import { needsStatusRefresh, mergeNode, mergeNodeStatus } from './node-merge.js';
 
 export class NodeObject {
   /** The latest status that the agent reported. */
@@ -20,7 +20,7 @@ export class NodeObject {
 
   /** Creates the Node or updates it, and renews its Lease. */
   async register(registered: Node): Promise<void> {
-    const stored = await this.#keep(registered);
+    const stored = await this.#reconcile(registered);
     await this.#commitStatus(stored, registered.status);
     await this.#renew(stored);
   }
@@ -30,19 +30,19 @@ export class NodeObject {
     const isLeaseDue = this.self.clock.monotonic() - this.#leaseMs >= leaseRenewMs;
     const node = await this.#cached(status !== undefined || isLeaseDue);
     if (!node) return false;
-    const isInDoubt = isDoubted(node);
+    const isInDoubt = needsStatusRefresh(node);
     if (status) await this.#commitStatus(node, status);
     else if (isInDoubt && this.#status) await this.#commitStatus(node, this.#status);
     if (isLeaseDue) await this.#renew(node);
     return isInDoubt && !this.#status;
   }
 
-  async #keep(registered: Node): Promise<Node> {
+  async #reconcile(registered: Node): Promise<Node> {
     const { client, name } = this.self;
     const existing = (await client.read('nodes', name))?.object as Node | undefined;
     if (!existing) return this.#create(registered);
     const written = await client.update<Node>('nodes', name, existing.metadata.uid, (node) =>
-      mergedNode(node, registered),
+      mergeNode(node, registered),
     );
     return (written?.stored.object as Node | undefined) ?? existing;
   }
@@ -70,7 +70,7 @@ export class NodeObject {
   async #commitStatus(node: Node, status: Node['status']): Promise<void> {
     this.#status = status;
     await this.self.client.updateStatus<Node>('nodes', this.self.name, node.metadata.uid, (now) =>
-      mergedNodeStatus(now, status),
+      mergeNodeStatus(now, status),
     );
   }
 

@@ -12,13 +12,13 @@ import { validateUsageSample } from '../../schemas/messages/node-link-check.js';
 import type { NodeUsage, UsageSample } from '../../schemas/messages/node-usage.js';
 import { usageBetween } from './usage-between.js';
 
-interface Kept {
+interface CachedSample {
   readonly sample: UsageSample;
   readonly atMs: number;
 }
 
 export class NodeUsages {
-  #last: Kept | undefined;
+  #last: CachedSample | undefined;
   #answer: { readonly usage: NodeUsage; readonly atMs: number } | undefined;
   #measuring: Promise<NodeUsage> | undefined;
 
@@ -50,7 +50,7 @@ export class NodeUsages {
     return sample;
   }
 
-  async #sample(): Promise<Kept> {
+  async #sample(): Promise<CachedSample> {
     const { bus, clock, name } = this.self;
     const method: keyof NodeAskProtocol = 'usage';
     const ask = { id: '', address: `node/${name}`, method, message: {}, budgetMs: limits.agentBudgetMs };
@@ -62,7 +62,7 @@ export class NodeUsages {
     }
   }
 
-  #forget(kept: Kept): void {
+  #forget(kept: CachedSample): void {
     if (this.#last !== kept) return;
     this.#last = undefined;
     this.#answer = undefined;

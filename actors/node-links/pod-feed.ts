@@ -6,14 +6,14 @@ import { nodeDownSubject } from '../../bus/subjects.js';
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
-import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
+import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.js';
 import type { DesiredPods, NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import { agentFingerprint } from '../../schemas/messages/pod-status-merge.js';
 import { keyOf, type Pod } from '../../schemas/meta/object.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
 import type { ConfigWatch } from './config-watch.js';
 import { FeedPosition } from './feeds/feed-position.js';
-import { MentionedConfig } from './mentioned-config.js';
+import { ReferencedConfig } from './referenced-config.js';
 import type { NodeListener, PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
 
@@ -28,13 +28,13 @@ interface SentPod {
 const LATELY_MAX = 512;
 
 export class PodFeed {
-  readonly config: MentionedConfig;
+  readonly config: ReferencedConfig;
   readonly #position: FeedPosition<number>;
   /** The store generation of the last message sent to the agent. */
   #generation = 0;
   /** By pod key. */
   readonly #sent = new Map<string, SentPod>();
-  readonly #lately = new SparseSet<string>();
+  readonly #recent = new SparseSet<string>();
   #stopped = false;
 
   constructor(
@@ -44,8 +44,8 @@ export class PodFeed {
     private readonly order: ReportOrder,
   ) {
     this.#position = new FeedPosition(self.clock);
-    this.config = new MentionedConfig(configs, (kind, namespace, name) => {
-      if (!this.#stopped) this.#tell({ configChanged: { kind, namespace, name } });
+    this.config = new ReferencedConfig(configs, (kind, namespace, name) => {
+      if (!this.#stopped) this.#publish({ configChanged: { kind, namespace, name } });
     });
   }
 
@@ -72,7 +72,7 @@ export class PodFeed {
 
   /** Whether the pod is on this node, or was until recently. */
   has(key: string, uid: string): boolean {
-    return this.#sent.get(key)?.uid === uid || this.#lately.has(uid);
+    return this.#sent.get(key)?.uid === uid || this.#recent.has(uid);
   }
 
   /** Returns a snapshot of the node's pods for the agent. Later changes are sent relative to it. */
@@ -89,7 +89,7 @@ export class PodFeed {
 
   async resend(): Promise<void> {
     const cache = await this.pods.cache();
-    if (!this.#stopped) this.#tell({ desired: this.snapshot(cache) });
+    if (!this.#stopped) this.#publish({ desired: this.snapshot(cache) });
   }
 
   readonly #listener: NodeListener = {
@@ -106,7 +106,7 @@ export class PodFeed {
     const { pods, removed } = this.#differences(changes);
     if (pods.length === 0 && removed.length === 0) return;
     this.#position.move(revision);
-    this.#tell({ changed: { storeGeneration, after, revision, pods, removed, token: this.self.token } });
+    this.#publish({ changed: { storeGeneration, after, revision, pods, removed, token: this.self.token } });
   }
 
   #differences(changes: readonly ChangeEvent[]): Pick<Parameters<NodeDownProtocol['changed']>[0], 'pods' | 'removed'> {
@@ -129,7 +129,7 @@ export class PodFeed {
     const concern = agentFingerprint(pod, this.order.foreignReadiness(pod));
     const known = this.#sent.get(key);
     if (known?.concern === concern) return false;
-    const mentions = mentionedConfig(pod);
+    const mentions = referencedConfig(pod);
     this.config.add(mentions);
     if (known) this.config.remove(known.mentions);
     this.#sent.set(key, { uid: pod.metadata.uid, concern, mentions });
@@ -140,13 +140,13 @@ export class PodFeed {
     const known = this.#sent.get(key);
     if (!known) return;
     this.#sent.delete(key);
-    this.#lately.add(known.uid);
+    this.#recent.add(known.uid);
     this.order.forget(known.uid);
-    for (const uid of this.#lately) if (this.#lately.size > LATELY_MAX) this.#lately.delete(uid);
+    for (const uid of this.#recent) if (this.#recent.size > LATELY_MAX) this.#recent.delete(uid);
     this.config.remove(known.mentions);
   }
 
-  #tell(message: { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] }): void {
+  #publish(message: { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] }): void {
     this.self.bus.publish(nodeDownSubject(this.self.name), message);
   }
 }

@@ -21,28 +21,28 @@ import {
   type Pod,
   type Secret,
 } from '../../schemas/meta/object.js';
-import { admittedToken } from './admitted-token.js';
+import { admitTokenRequest } from './token-admission.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
 import type { ConfigKind } from './config-watch.js';
-import { edgeAuthoritiesOf, edgeFieldsOf, type EdgeSecrets } from './edge-secrets.js';
-import type { MentionedConfig } from './mentioned-config.js';
+import { proxyCaBundleOf, proxySecretFields, type IngressProxySecrets } from './ingress-proxy-secrets.js';
+import type { ReferencedConfig } from './referenced-config.js';
 import type { PodsByNode } from './pods-by-node.js';
 import type { TokenIssuer } from './token-issuer.js';
 
 type Message<M extends keyof NodeUpProtocol> = Parameters<NodeUpProtocol[M]>[0];
 
-export interface PodReadsParts {
+export interface PodReadsDependencies {
   readonly caches: ResourceCaches;
   readonly pods: PodsByNode;
-  readonly edge: EdgeSecrets;
+  readonly edge: IngressProxySecrets;
   readonly tokens?: TokenIssuer;
 }
 
 export class PodReads {
   constructor(
     private readonly self: ActorContext,
-    private readonly parts: PodReadsParts,
-    private readonly mentioned: MentionedConfig,
+    private readonly parts: PodReadsDependencies,
+    private readonly mentioned: ReferencedConfig,
   ) {}
 
   async configMap({ namespace, name }: Message<'getConfigMap'>): Promise<ConfigMap | undefined> {
@@ -53,7 +53,7 @@ export class PodReads {
     ) {
       this.mentioned.follow(`ConfigMap/${key}`);
       const configMap = await this.#read<ConfigMap>('configmaps', key);
-      return configMap && edgeAuthoritiesOf(configMap);
+      return configMap && proxyCaBundleOf(configMap);
     }
     this.#checkMentioned('ConfigMap', namespace, name);
     return this.#read<ConfigMap>('configmaps', key);
@@ -64,7 +64,7 @@ export class PodReads {
     if (!this.mentioned.has('Secret', namespace, name) && (await this.parts.edge.isNamedFor(this.self.name, key))) {
       this.mentioned.follow(`Secret/${key}`);
       const secret = await this.#read<Secret>('secrets', key);
-      return secret && edgeFieldsOf(secret);
+      return secret && proxySecretFields(secret);
     }
     this.#checkMentioned('Secret', namespace, name);
     return this.#read<Secret>('secrets', key);
@@ -102,7 +102,10 @@ export class PodReads {
       throw new ForbiddenError(about, 'the pod runs as a different service account');
     }
     if (!this.parts.tokens) throw new ServiceUnavailableError('no service account token issuer is configured');
-    return this.parts.tokens.issue({ ...(await admittedToken(this.self.client, message)), nodeName: this.self.name });
+    return this.parts.tokens.issue({
+      ...(await admitTokenRequest(this.self.client, message)),
+      nodeName: this.self.name,
+    });
   }
 
   async #read<T extends KubeObject>(type: string, key: ObjectKey): Promise<T | undefined> {

@@ -20,7 +20,7 @@ const PING_MS = 1_000;
 const PINGS_AT_ONCE = 1_000;
 
 export class SharedHeartbeats extends Heartbeats {
-  readonly #heard = new Set<string>();
+  readonly #received = new Set<string>();
   readonly #subscriptions: Subscription[] = [];
   #timer: Timer | undefined;
 
@@ -48,12 +48,12 @@ export class SharedHeartbeats extends Heartbeats {
 
   override seen(node: string): void {
     super.seen(node);
-    this.#heard.add(node);
+    this.#received.add(node);
   }
 
   override forget(node: string): void {
     super.forget(node);
-    this.#heard.delete(node);
+    this.#received.delete(node);
   }
 
   /**
@@ -61,24 +61,24 @@ export class SharedHeartbeats extends Heartbeats {
    */
   override async stillSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
     const silent = new Set<string>();
-    if (!(await this.#hearsItself())) return silent;
+    if (!(await this.#isBusReachable())) return silent;
     for (let at = 0; at < nodes.length; at += PINGS_AT_ONCE) {
       let left = nodes.slice(at, at + PINGS_AT_ONCE);
-      for (let ask = 0; ask < ASKS && left.length > 0; ask++) left = await this.#askThem(left);
+      for (let ask = 0; ask < ASKS && left.length > 0; ask++) left = await this.#queryNodes(left);
       for (const node of left) silent.add(node);
     }
     // If this host lost its connection in the meantime, the pings prove nothing.
-    return (await this.#hearsItself()) ? silent : new Set();
+    return (await this.#isBusReachable()) ? silent : new Set();
   }
 
   /** Pings the nodes and returns those that do not respond. */
-  async #askThem(nodes: readonly string[]): Promise<string[]> {
+  async #queryNodes(nodes: readonly string[]): Promise<string[]> {
     const pongs = await Promise.all(nodes.map((node) => ping(this.bus, node, PING_MS)));
     for (const [i, node] of nodes.entries()) if (pongs[i]) this.seen(node);
     return nodes.filter((_, i) => !pongs[i]);
   }
 
-  async #hearsItself(): Promise<boolean> {
+  async #isBusReachable(): Promise<boolean> {
     try {
       await this.bus.roundTrip(ECHO_MS);
       return true;
@@ -91,14 +91,14 @@ export class SharedHeartbeats extends Heartbeats {
   #next(): void {
     this.#timer = this.sharedClock.after(TELL_EVERY_MS, () => {
       this.#next();
-      this.#tell();
+      this.#publish();
     });
   }
 
-  #tell(): void {
-    if (this.#heard.size === 0 || !this.bus.isConnected()) return;
-    const nodes = [...this.#heard];
-    this.#heard.clear();
+  #publish(): void {
+    if (this.#received.size === 0 || !this.bus.isConnected()) return;
+    const nodes = [...this.#received];
+    this.#received.clear();
     for (let at = 0; at < nodes.length; at += NODES_PER_MESSAGE)
       this.bus.publish(heartbeatsSubject, {
         nodes: nodes.slice(at, at + NODES_PER_MESSAGE),

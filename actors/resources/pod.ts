@@ -9,7 +9,7 @@ import { formatTime } from '../../schemas/meta/time.js';
  * Returns the pod bound to the node, or the same object if it already is. Throws ConflictError if the UID differs or
  * the pod is bound elsewhere, terminating or has scheduling gates.
  */
-export function boundPod(
+export function bindPod(
   pod: KubeObject,
   { uid, node, labels, annotations }: Bind,
   about: ErrorSubject,
@@ -45,7 +45,7 @@ function withoutNomination({ status }: KubeObject): Record<string, unknown> {
 }
 
 /** Returns the pod with a DisruptionTarget condition that gives the reason for the eviction. */
-export function evictedPod(pod: KubeObject, { reason, message }: Evict, nowMs: number): KubeObject {
+export function markPodEvicted(pod: KubeObject, { reason, message }: Evict, nowMs: number): KubeObject {
   const target: Condition = {
     type: 'DisruptionTarget',
     status: 'True',

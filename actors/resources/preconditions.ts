@@ -1,11 +1,11 @@
 /** Checks a write's UID and resourceVersion preconditions. */
 import { type ErrorSubject, ConflictError } from '../../schemas/errors.js';
 import type { Preconditions } from '../../schemas/messages/resource.js';
-import type { SeenObject } from '../../runtime/host/resource-host.js';
+import type { ObjectVersion } from '../../runtime/host/resource-host.js';
 
 export function checkPreconditions(
   { uid, resourceVersion }: Preconditions,
-  current: Pick<SeenObject, 'uid' | 'resourceVersion'>,
+  current: Pick<ObjectVersion, 'uid' | 'resourceVersion'>,
   about: ErrorSubject,
 ): ConflictError | undefined {
   if (uid && uid !== current.uid) {
@@ -21,7 +21,7 @@ export function checkPreconditions(
 /** Like `checkPreconditions`, with the different messages that Kubernetes uses for a delete. */
 export function checkDeletePreconditions(
   { uid, resourceVersion }: Preconditions,
-  current: Pick<SeenObject, 'uid' | 'resourceVersion'>,
+  current: Pick<ObjectVersion, 'uid' | 'resourceVersion'>,
   about: ErrorSubject,
 ): ConflictError | undefined {
   if (uid && uid !== current.uid) {

@@ -23,18 +23,18 @@ import type {
   ResourceProtocol,
   Written,
 } from '../../schemas/messages/resource.js';
-import { accounted } from '../../schemas/kinds/quota/charges.js';
+import { applyAccounting } from '../../schemas/kinds/quota/charges.js';
 import { definitionTerminating } from '../../schemas/custom/terminating.js';
 import { StoredObject } from '../../schemas/meta/stored-object.js';
 import type {
   RepeatedCommit,
   ResourceBehaviour,
   ResourceContext,
-  SeenObject,
+  ObjectVersion,
 } from '../../runtime/host/resource-host.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
-import { appliedObject } from './application.js';
+import { appliedObject } from './server-side-apply.js';
 import { newObject } from './creation.js';
 import { deletionOf } from './deletion.js';
 import {
@@ -43,7 +43,7 @@ import {
   managedFieldsForCreate,
   writerOf,
 } from '../../schemas/apply/managers.js';
-import { boundPod, evictedPod } from './pod.js';
+import { bindPod, markPodEvicted } from './pod.js';
 import { checkDeletePreconditions, checkPreconditions } from './preconditions.js';
 import { replicasWarnings } from './replicas-warning.js';
 import { isReservationGuard, RESERVATION_LOST, withReservations } from './allocation.js';
@@ -51,7 +51,7 @@ import { encodeCanonical, readManagedFields, splice, findSpliceOffset } from '..
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
-import { isOver, replacedObject, patchedObject, type Change } from './update.js';
+import { completesDeletion, applyReplace, patchedObject, type Change } from './update.js';
 
 const closedDefinition = 'closed/definition/';
 const NOTHING = new Uint8Array();
@@ -151,7 +151,7 @@ export class ResourceActor implements ResourceBehaviour {
     const existing = await this.#existing(context);
     await this.#require(message.preconditions, context);
     return this.#change(
-      replacedObject(message, existing.object, definition, this.#rules(context)),
+      applyReplace(message, existing.object, definition, this.#rules(context)),
       existing,
       message,
       context,
@@ -194,7 +194,7 @@ export class ResourceActor implements ResourceBehaviour {
 
   async #bind(message: Bind, context: ResourceContext): Promise<Written> {
     const existing = await this.#existing(context);
-    const next = boundPod(existing.object, message, aboutOf(context), this.clock.now());
+    const next = bindPod(existing.object, message, aboutOf(context), this.clock.now());
     if (next === existing.object) {
       await context.check();
       return written('unchanged', existing, [], message);
@@ -205,7 +205,7 @@ export class ResourceActor implements ResourceBehaviour {
   async #evict(message: Evict, context: ResourceContext): Promise<Written> {
     const existing = await this.#existing(context);
     await this.#require(message.preconditions, context, checkDeletePreconditions);
-    const evicted = evictedPod(existing.object, message, this.clock.now());
+    const evicted = markPodEvicted(existing.object, message, this.clock.now());
     const deletion = deletionOf(
       evicted,
       { preconditions: {}, gracePeriodSeconds: message.gracePeriodSeconds },
@@ -224,7 +224,7 @@ export class ResourceActor implements ResourceBehaviour {
 
   async #account(message: QuotaAccounting, context: ResourceContext): Promise<Written> {
     const existing = await this.#existing(context);
-    const next = accounted(existing.object, message, this.clock.now());
+    const next = applyAccounting(existing.object, message, this.clock.now());
     if (next === existing.object) {
       await context.check();
       return written('unchanged', existing, []);
@@ -237,7 +237,7 @@ export class ResourceActor implements ResourceBehaviour {
     return context.current && storedOf(context.current);
   }
 
-  async #existing(context: ResourceContext): Promise<SeenObject> {
+  async #existing(context: ResourceContext): Promise<ObjectVersion> {
     if (context.current) return context.current;
     await context.check();
     throw new NotFoundError(aboutOf(context));
@@ -256,7 +256,7 @@ export class ResourceActor implements ResourceBehaviour {
 
   async #change(
     change: Change,
-    existing: SeenObject,
+    existing: ObjectVersion,
     message: Replace | Patch,
     context: ResourceContext,
   ): Promise<Written> {
@@ -285,7 +285,8 @@ export class ResourceActor implements ResourceBehaviour {
       }
     }
     if (dryRun) return this.#dryRun(context, object, managers, warnings, existing.resourceVersion);
-    if (isOver(object, definition)) return written('deleted', await context.remove(object, managers), warnings);
+    if (completesDeletion(object, definition))
+      return written('deleted', await context.remove(object, managers), warnings);
     return written('updated', await context.put(object, managers, withReservations(settled)), warnings, message);
   }
 
@@ -318,13 +319,13 @@ function guardsOf({ namespaceUid, definitionUid }: Create): Guard[] | undefined 
   return guards;
 }
 
-function storedOf(entry: SeenObject): StoredObject {
+function storedOf(entry: ObjectVersion): StoredObject {
   return new StoredObject(entry.bytes, entry.resourceVersion, () => entry.object); // Most callers need only the bytes.
 }
 
 function written(
   result: Written['result'],
-  entry: SeenObject,
+  entry: ObjectVersion,
   warnings: readonly string[],
   { isBrief }: { readonly isBrief?: boolean } = {},
 ): Written {

@@ -30,7 +30,7 @@ export interface Change {
   readonly isUnallocated?: true;
 }
 
-export function replacedObject(
+export function applyReplace(
   message: Replace,
   previous: KubeObject,
   definition: KindDefinition,
@@ -135,7 +135,7 @@ function checkIdentity({ name, namespace }: Partial<ObjectMeta> = {}, previous: 
 }
 
 /** Whether the update completes a deletion: the last finalizer is gone and no grace period remains. */
-export function isOver(object: KubeObject, definition: KindDefinition): boolean {
+export function completesDeletion(object: KubeObject, definition: KindDefinition): boolean {
   const { metadata } = object;
   if (!metadata.deletionTimestamp || metadata.finalizers?.length) return false;
   if (definition.type === 'namespaces' && object['spec']?.finalizers?.length) return false;

@@ -8,7 +8,7 @@ import type { Compiled } from '../../schemas/kinds/admission/admission-expressio
 import type { PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
 
 /** The variables that expressions can use. All but `authorizer` are JSON values. */
-export interface Facts {
+export interface CelVariables {
   readonly object: unknown;
   readonly oldObject: unknown;
   readonly namespaceObject: unknown;
@@ -20,7 +20,7 @@ export interface Facts {
 /** The cost limit of one expression: about 100 ms. */
 const CALL_COST_MAX = 1_000_000;
 
-export type Answer = { readonly value: Value } | { readonly error: string };
+export type EvaluationResult = { readonly value: Value } | { readonly error: string };
 
 /** The budget is exhausted, so no further expressions are evaluated. */
 export class BudgetError extends Error {
@@ -34,7 +34,7 @@ export class Evaluation {
 
   /** `budget` is in CEL cost units. A million take about 100 ms. */
   constructor(
-    facts: Facts,
+    facts: CelVariables,
     private readonly variables: PolicyVariables,
     private budget: number,
   ) {
@@ -50,7 +50,7 @@ export class Evaluation {
   }
 
   /** `known` are the variables that the expression was compiled with. Throws BudgetError. */
-  answer(compiled: Compiled, text: string, known = this.variables.known): Answer {
+  answer(compiled: Compiled, text: string, known = this.variables.known): EvaluationResult {
     if ('error' in compiled) return { error: `compilation error: ${compiled.error}` };
     const result = this.#run(compiled, known);
     if (this.budget < 0) throw new BudgetError();
@@ -97,11 +97,11 @@ class NamedValues extends MapValue {
     const compiled = typeof key === 'string' ? this.compiled.get(key) : undefined;
     if (typeof key !== 'string' || !compiled) return undefined;
     let value = this.#found.get(key);
-    if (value === undefined) this.#found.set(key, (value = this.#worked(key, compiled)));
+    if (value === undefined) this.#found.set(key, (value = this.#compute(key, compiled)));
     return value;
   }
 
-  #worked(name: string, compiled: Compiled): Value {
+  #compute(name: string, compiled: Compiled): Value {
     try {
       return this.evaluate(compiled);
     } catch (failure) {

@@ -3,7 +3,7 @@ import type { IMatchCondition } from 'kubernetes-models/admissionregistration.k8
 import { BOOL } from '../../schemas/cel/types/type.js';
 import { type Compiled, compileTyped } from '../../schemas/kinds/admission/admission-expression.js';
 import { compileVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
-import { BudgetError, Evaluation, type Facts } from './evaluation.js';
+import { BudgetError, Evaluation, type CelVariables } from './evaluation.js';
 
 /** The CEL cost budget for all conditions of one webhook or policy. */
 const COST_MAX = 2_500_000;
@@ -14,7 +14,7 @@ export interface MatchConditions {
 }
 
 /** `variables` are those of the policy. Webhooks have none. */
-export function compiledConditions(
+export function compileConditions(
   conditions: readonly IMatchCondition[] = [],
   variables = compileVariables([], false),
 ): MatchConditions {
@@ -28,7 +28,7 @@ export function compiledConditions(
 }
 
 /** A false condition wins even if others fail. Otherwise a failure throws. */
-export function areMet({ conditions, variables }: MatchConditions, facts: Facts): boolean {
+export function areConditionsMet({ conditions, variables }: MatchConditions, facts: CelVariables): boolean {
   if (conditions.length === 0) return true;
   const evaluation = new Evaluation({ ...facts, namespaceObject: null }, variables, COST_MAX);
   const errors: string[] = [];
@@ -44,6 +44,6 @@ export function areMet({ conditions, variables }: MatchConditions, facts: Facts)
 /** A condition could not be evaluated. */
 class ConditionError extends Error {}
 
-/** Whether an error from `areMet` is an evaluation failure, which counts as a failure of the webhook or policy. */
+/** Whether an error from `areConditionsMet` is an evaluation failure, which counts as a failure of the webhook or policy. */
 export const isConditionFailure = (error: unknown): error is Error =>
   error instanceof ConditionError || error instanceof BudgetError;

@@ -1,7 +1,7 @@
 /** The kind, resource, name and namespace of a write, as an AdmissionReview reports them. */
 import type { KindDefinition, Subresource } from '../../schemas/kinds/kind.js';
 import { splitKey } from '../../schemas/meta/object.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 
 export interface NamedKind {
   readonly group: string;
@@ -25,7 +25,7 @@ export const resourceOf = ({ group, version, plural }: KindDefinition) => ({ gro
  * There is no name before `generateName` is resolved, or in a deletecollection. A Namespace counts as being inside
  * itself.
  */
-export function placeOf({ definition, key, isUnnamed, object, operation, subresource }: AdmissionRequest) {
+export function nameAndNamespaceOf({ definition, key, isUnnamed, object, operation, subresource }: AdmissionRequest) {
   const isNew = operation === 'CREATE' && subresource === '';
   const { namespace, name: known } = isNew && object ? object.metadata : splitKey(key);
   const name = isUnnamed ? undefined : known;

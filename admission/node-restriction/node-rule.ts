@@ -1,14 +1,14 @@
 /** The input and the result of a NodeRestriction rule. */
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { Rights } from '../permissions/process-rights.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 
 export interface NodeWrite {
   readonly request: AdmissionRequest;
   /** The name of the requesting node. */
   readonly node: string;
-  readonly known: KnownObjects;
-  readonly rights: Rights;
+  readonly known: ObjectLookup;
+  readonly rights: AdmissionAuthorizer;
 }
 
 /** Returns Kubernetes' denial message, or undefined to allow. Throws a StatusError if a needed object is missing. */

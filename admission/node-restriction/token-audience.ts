@@ -5,19 +5,19 @@
 import { NotFoundError } from '../../schemas/errors.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import { type KubeObject, keyOf, type Pod, splitKey, type Volume } from '../../schemas/meta/object.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { NodeWrite } from './node-rule.js';
 
 const CSI = 'storage.k8s.io';
 
-async function existing(known: KnownObjects, group: string, resource: string, key: string): Promise<KubeObject> {
+async function existing(known: ObjectLookup, group: string, resource: string, key: string): Promise<KubeObject> {
   const found = await known.find(group ? `${resource}.${group}` : resource, key);
   if (found) return found.object;
   throw new NotFoundError({ group, resource, name: splitKey(key).name });
 }
 
 /** Returns the volume's CSI driver, which may request tokens for the pod. */
-async function driverOf(pod: Pod, volume: Volume, known: KnownObjects): Promise<string | undefined> {
+async function driverOf(pod: Pod, volume: Volume, known: ObjectLookup): Promise<string | undefined> {
   const name = claimNameOf(pod, volume);
   if (name === undefined) return volume.csi?.driver;
   const claim = await existing(known, '', 'persistentvolumeclaims', keyOf(pod.metadata.namespace, name));
@@ -25,7 +25,7 @@ async function driverOf(pod: Pod, volume: Volume, known: KnownObjects): Promise<
   return spec.csi?.driver;
 }
 
-async function isFor(audience: string, pod: Pod, volume: Volume, known: KnownObjects): Promise<boolean> {
+async function isFor(audience: string, pod: Pod, volume: Volume, known: ObjectLookup): Promise<boolean> {
   const tokens = (volume.projected?.sources ?? []).flatMap(({ serviceAccountToken }) => serviceAccountToken ?? []);
   if (tokens.some((token) => (token.audience ?? '') === audience)) return true;
   const driver = await driverOf(pod, volume, known);
@@ -35,7 +35,7 @@ async function isFor(audience: string, pod: Pod, volume: Volume, known: KnownObj
 }
 
 /** Returns the denial message, or undefined to allow. `pod` must be bound to the node. */
-export async function whyNotFor(
+export async function checkTokenAudience(
   audiences: readonly string[],
   pod: Pod,
   { request, known, rights }: NodeWrite,

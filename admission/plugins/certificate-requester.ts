@@ -1,8 +1,8 @@
 /** Overwrites the requester's identity in a CertificateSigningRequest with the actual user. Signers rely on it. */
 import { certificateSigningRequest } from '../../schemas/kinds/access/certificate-signing-request.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
-export const certificateRequester: AdmissionPlugIn = {
+export const certificateRequester: AdmissionPlugin = {
   name: 'CertificateRequester',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === certificateSigningRequest.type && operation === 'CREATE' && subresource === '',

@@ -5,24 +5,24 @@ import { ForbiddenError } from '../../schemas/errors.js';
 import { certificateSigningRequest } from '../../schemas/kinds/access/certificate-signing-request.js';
 import { requestedCertificate } from '../../schemas/kinds/access/requested-certificate.js';
 import { CLIENT_SIGNER, findClientCsrError } from '../../schemas/kinds/access/signer-checks.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
-import { refusedName } from '../../runtime/writes/refused-name.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
+import { nameForDenial } from '../../runtime/writes/name-for-denial.js';
 
 const { type, group, plural } = certificateSigningRequest;
 
-export const certificateSubjectRestriction: AdmissionPlugIn = {
+export const certificateSubjectRestriction: AdmissionPlugin = {
   name: 'CertificateSubjectRestriction',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === type && operation === 'CREATE' && subresource === '',
   check({ object }) {
     const { signerName, request } = object?.['spec'] ?? {};
     if (signerName !== CLIENT_SIGNER) return;
-    const why = whyNot(request);
-    if (why !== undefined) throw new ForbiddenError({ group, resource: plural, name: refusedName(object) }, why);
+    const why = findSubjectProblem(request);
+    if (why !== undefined) throw new ForbiddenError({ group, resource: plural, name: nameForDenial(object) }, why);
   },
 };
 
-function whyNot(request: string): string | undefined {
+function findSubjectProblem(request: string): string | undefined {
   try {
     return findClientCsrError(requestedCertificate(request));
   } catch (error) {

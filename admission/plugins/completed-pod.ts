@@ -1,8 +1,8 @@
 /** Helpers for plugins that mutate new pods. */
 import { ForbiddenError } from '../../schemas/errors.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
-import type { WriteKind } from '../../runtime/writes/plug-in.js';
-import { refusedName } from '../../runtime/writes/refused-name.js';
+import type { WriteKind } from '../../runtime/writes/admission-plugin.js';
+import { nameForDenial } from '../../runtime/writes/name-for-denial.js';
 
 export const isNewPod = ({ definition, operation, subresource }: WriteKind): boolean =>
   definition.type === 'pods' && operation === 'CREATE' && subresource === '';
@@ -18,5 +18,5 @@ export function completePod(object: KubeObject, complete: (pod: Pod) => void): K
 }
 
 export function forbidPod(pod: Pod, why: string): never {
-  throw new ForbiddenError({ group: '', resource: 'pods', name: refusedName(pod) }, why);
+  throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(pod) }, why);
 }

@@ -2,13 +2,13 @@
 import { ForbiddenError } from '../../schemas/errors.js';
 import { priorityClass } from '../../schemas/kinds/core/priority-class.js';
 import type { PriorityClass } from '../../schemas/meta/object.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { defaultClass } from './priority.js';
 
 const { type, group, plural } = priorityClass;
 
-export const defaultPriorityClass = (known: KnownObjects): AdmissionPlugIn => ({
+export const defaultPriorityClass = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DefaultPriorityClass',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === type && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),

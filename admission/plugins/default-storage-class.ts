@@ -2,10 +2,10 @@
 import type { PersistentVolumeClaim, StorageClass } from '../../schemas/meta/object.js';
 import { namesClass } from '../../schemas/kinds/pod/claim-spec.js';
 import { defaultClassOf, storageClass } from '../../schemas/kinds/storage/storage-class.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
-export const defaultStorageClass = (known: KnownObjects): AdmissionPlugIn => ({
+export const defaultStorageClass = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DefaultStorageClass',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'persistentvolumeclaims' && operation === 'CREATE' && subresource === '',

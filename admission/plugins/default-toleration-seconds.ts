@@ -1,20 +1,20 @@
 /** DefaultTolerationSeconds: by default, a pod tolerates a not-ready or unreachable node for five minutes. */
 import type { KubeObject, Pod, Toleration } from '../../schemas/meta/object.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { completePod } from './completed-pod.js';
 
 const EVICTION_SECONDS = 300;
 
-export const defaultTolerationSeconds: AdmissionPlugIn = {
+export const defaultTolerationSeconds: AdmissionPlugin = {
   name: 'DefaultTolerationSeconds',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
   change: ({ operation, object }) =>
-    object && (operation === 'CREATE' ? completePod(object, giveTolerations) : withTolerations(object)),
+    object && (operation === 'CREATE' ? completePod(object, addDefaultTolerations) : withTolerations(object)),
 };
 
 /** Mutates the pod in place. Idempotent. */
-export function giveTolerations({ spec }: Pod): void {
+export function addDefaultTolerations({ spec }: Pod): void {
   const missing = missingOf(spec.tolerations);
   if (missing.length > 0) spec.tolerations = [...(spec.tolerations ?? []), ...missing];
 }

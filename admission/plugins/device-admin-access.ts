@@ -2,13 +2,13 @@
 import { InvalidError } from '../../schemas/errors.js';
 import { adminAccessPath, DEVICE_GROUP } from '../../schemas/kinds/devices/device-rules.js';
 import { forbidden } from '../../schemas/meta/field-errors.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 const LABEL = 'resource.kubernetes.io/admin-access';
 const WHY = `admin access to devices requires the \`${LABEL}: true\` label on the containing namespace`;
 
-export const deviceAdminAccess = (known: KnownObjects): AdmissionPlugIn => ({
+export const deviceAdminAccess = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DeviceAdminAccess',
   looksAt({ definition: { group, kind }, operation, subresource }) {
     if (group !== DEVICE_GROUP) return false;

@@ -6,8 +6,8 @@ import { NotFoundError, StatusError, TimeoutError } from '../../schemas/errors.j
 import {
   BUDGETS,
   budgetOf,
-  isEnding,
-  isFreeOf,
+  isTerminatingOrFinished,
+  isExemptFromBudget,
   needsNoBudget,
   withDisruption,
 } from '../../schemas/kinds/policy/disruptions.js';
@@ -15,17 +15,17 @@ import { eviction as limits } from '../../schemas/limits.js';
 import { keyOfObject, type Pod, type PodDisruptionBudget } from '../../schemas/meta/object.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { AdmissionPlugIn, Hold } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, Hold } from '../../runtime/writes/admission-plugin.js';
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 
-export const disruptionBudgets = (caches: ResourceCaches, clock: Clock): AdmissionPlugIn => ({
+export const disruptionBudgets = (caches: ResourceCaches, clock: Clock): AdmissionPlugin => ({
   name: 'DisruptionBudgets',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'CREATE' && subresource === 'eviction',
   reserve: ({ oldObject, dryRun }, client) => new BudgetHold(oldObject as Pod, dryRun, { caches, clock, client }),
 });
 
-interface BudgetParts {
+interface BudgetDependencies {
   readonly caches: ResourceCaches;
   readonly clock: Clock;
   /** A client with the control plane's identity. */
@@ -38,14 +38,14 @@ class BudgetHold implements Hold {
   constructor(
     private readonly pod: Pod,
     private readonly isDryRun: boolean,
-    private readonly parts: BudgetParts,
+    private readonly parts: BudgetDependencies,
   ) {}
 
   async take(): Promise<undefined> {
     const { pod } = this;
-    if (isEnding(pod)) return;
+    if (isTerminatingOrFinished(pod)) return;
     const budget = needsNoBudget(pod) ? undefined : await this.#currentBudget();
-    this.restsOnVersion = needsNoBudget(pod) || (budget !== undefined && isFreeOf(budget, pod));
+    this.restsOnVersion = needsNoBudget(pod) || (budget !== undefined && isExemptFromBudget(budget, pod));
     if (budget && !this.restsOnVersion) await this.#takeFrom(budget);
   }
 

@@ -9,9 +9,9 @@ import {
 import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn, WriteKind } from '../../runtime/writes/plug-in.js';
-import { followedPresence, hasNone } from '../followed.js';
+import { ObjectLookup, andThen } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin, WriteKind } from '../../runtime/writes/admission-plugin.js';
+import { watchPresence, hasNone } from '../derived-value.js';
 import { completePod } from './completed-pod.js';
 
 /** A pod's resources change only through `resize`. */
@@ -22,9 +22,9 @@ function isLimited({ definition, operation, subresource }: WriteKind): boolean {
   return definition.type === 'persistentvolumeclaims' && isWritten && subresource === '';
 }
 
-export function limitRanger(caches: ResourceCaches): AdmissionPlugIn {
-  const known = new KnownObjects(caches);
-  const presence = followedPresence(caches, limitRange.type);
+export function limitRanger(caches: ResourceCaches): AdmissionPlugin {
+  const known = new ObjectLookup(caches);
+  const presence = watchPresence(caches, limitRange.type);
   const rangesOf = ({ metadata }: KubeObject) => known.all<LimitRange>(limitRange.type, metadata.namespace);
   return {
     name: 'LimitRanger',
@@ -33,7 +33,7 @@ export function limitRanger(caches: ResourceCaches): AdmissionPlugIn {
     letsPass: ({ object }) => hasNone(caches, limitRange.type, object?.metadata.namespace),
     change({ definition, operation, object, oldObject }) {
       if (!object || definition.type !== 'pods' || oldObject?.metadata.deletionTimestamp) return undefined;
-      return whenThere(rangesOf(object), (ranges) => withLimits(object, ranges, operation === 'CREATE'));
+      return andThen(rangesOf(object), (ranges) => withLimits(object, ranges, operation === 'CREATE'));
     },
     async check({ definition, object, oldObject }) {
       if (!object || oldObject?.metadata.deletionTimestamp) return;

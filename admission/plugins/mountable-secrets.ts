@@ -8,18 +8,19 @@ const HELD = 'kubernetes.io/enforce-mountable-secrets';
 /** The values that Go's ParseBool reads as true. */
 const TRUE = /^(1|t|T|TRUE|true|True)$/;
 
-export const isHeldToSecrets = ({ metadata }: ServiceAccount): boolean => TRUE.test(metadata.annotations?.[HELD] ?? '');
+export const enforcesMountableSecrets = ({ metadata }: ServiceAccount): boolean =>
+  TRUE.test(metadata.annotations?.[HELD] ?? '');
 
 /** Returns Kubernetes' denial message, or undefined if the pod may use all Secrets that it references. */
-export function whyNotMountable({ spec }: Pod, account: ServiceAccount): string | undefined {
+export function checkPodSecrets({ spec }: Pod, account: ServiceAccount): string | undefined {
   const listed = new Set((account.secrets ?? []).map(({ name }) => name));
   const { name } = account.metadata;
   for (const { secret } of spec.volumes ?? [])
     if (secret && !listed.has(secret.secretName))
       return `volume with secret.secretName="${secret.secretName}" is ${unlisted(name)}`;
   const why =
-    whyNotKnown(spec.initContainers, 'init container', listed, name) ??
-    whyNotKnown(spec.containers, 'container', listed, name);
+    checkContainerSecrets(spec.initContainers, 'init container', listed, name) ??
+    checkContainerSecrets(spec.containers, 'container', listed, name);
   if (why !== undefined) return why;
   const pulling = new Set((account.imagePullSecrets ?? []).map((secret) => secret.name));
   const other = (spec.imagePullSecrets ?? []).findIndex((secret) => !pulling.has(secret.name));
@@ -28,8 +29,11 @@ export function whyNotMountable({ spec }: Pod, account: ServiceAccount): string 
   return `imagePullSecrets[${other}].name="${secret}" is not allowed because service account ${name} does not reference that imagePullSecret`;
 }
 
-export const whyNotDebuggable = ({ spec }: Pod, { metadata, secrets = [] }: ServiceAccount): string | undefined =>
-  whyNotKnown(
+export const checkEphemeralContainerSecrets = (
+  { spec }: Pod,
+  { metadata, secrets = [] }: ServiceAccount,
+): string | undefined =>
+  checkContainerSecrets(
     spec.ephemeralContainers as readonly Container[] | undefined,
     'ephemeral container',
     new Set(secrets.map(({ name }) => name)),
@@ -38,7 +42,7 @@ export const whyNotDebuggable = ({ spec }: Pod, { metadata, secrets = [] }: Serv
 
 const unlisted = (account: string) => `not allowed because service account ${account} does not reference that secret`;
 
-function whyNotKnown(
+function checkContainerSecrets(
   containers: readonly Container[] = [],
   what: string,
   listed: ReadonlySet<string | undefined>,

@@ -2,18 +2,18 @@
 import { mutatingAdmissionPolicyBinding } from '../../schemas/kinds/admission/admission-policy-binding.js';
 import { mutatingAdmissionPolicy as policyKind } from '../../schemas/kinds/admission/mutating-admission-policy.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { AdmissionPlugIn, WriteOptions } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, WriteOptions } from '../../runtime/writes/admission-plugin.js';
 import { type Binding, BoundPolicies } from '../policies/bound-policies.js';
-import type { PolicyParts } from '../policies/invocations.js';
+import type { PolicyDependencies } from '../policies/invocations.js';
 import type { MutatingPolicy } from '../policies/mutating-policy.js';
 import { withIdentityOf, withoutIdentity } from '../webhooks/new-identity.js';
-import { RepeatedCalls } from '../webhooks/repeated-calls.js';
+import { ReinvocationTracker } from '../webhooks/reinvocation-tracker.js';
 
-export function mutatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyParts): AdmissionPlugIn {
+export function mutatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyDependencies): AdmissionPlugin {
   const types = { policies: policyKind.type, bindings: mutatingAdmissionPolicyBinding.type };
   const policies = new BoundPolicies<MutatingPolicy, Binding>(caches, parts.kinds, types);
   /** Keyed by the write's options, which are the same object in both rounds. */
-  const firstRounds = new WeakMap<WriteOptions, RepeatedCalls>();
+  const firstRounds = new WeakMap<WriteOptions, ReinvocationTracker>();
   return {
     name: 'MutatingAdmissionPolicy',
     isForeign: true,
@@ -23,7 +23,7 @@ export function mutatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyPar
       const { object, options, operation, subresource } = request;
       const all = await policies.all();
       if (!object || all.length === 0) return undefined;
-      const calls = (round === 2 && firstRounds.get(options)) || new RepeatedCalls();
+      const calls = (round === 2 && firstRounds.get(options)) || new ReinvocationTracker();
       if (round === 1) firstRounds.set(options, calls);
       const isNew = operation === 'CREATE' && subresource === '';
       const shown = isNew ? withoutIdentity(object) : object;

@@ -1,29 +1,34 @@
 /** MutatingAdmissionWebhook: calls webhooks in sequence, each with the result of the previous one. */
 import { mutatingWebhookConfiguration } from '../../schemas/kinds/admission/webhook-configuration.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import type { AdmissionPlugIn, AdmissionRequest, WriteOptions } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest, WriteOptions } from '../../runtime/writes/admission-plugin.js';
 import { configurationOf, type Invocation } from '../webhooks/admission-webhook.js';
 import { withIdentityOf, withoutIdentity } from '../webhooks/new-identity.js';
-import { changedBy } from '../webhooks/object-change.js';
-import { RegisteredWebhooks, type RegistryParts } from '../webhooks/registered-webhooks.js';
-import { RepeatedCalls } from '../webhooks/repeated-calls.js';
+import { callMutatingWebhook } from '../webhooks/object-change.js';
+import { RegisteredWebhooks, type WebhookRegistryDependencies } from '../webhooks/registered-webhooks.js';
+import { ReinvocationTracker } from '../webhooks/reinvocation-tracker.js';
 import type { WebhookCaller } from '../webhooks/webhook-caller.js';
 
 /** Annotates the audit event with whether the webhook mutated the object. */
-function tellOf(invocation: Invocation, { originator }: AdmissionRequest, turn: string, mutated: boolean): void {
+function annotateMutation(
+  invocation: Invocation,
+  { originator }: AdmissionRequest,
+  turn: string,
+  mutated: boolean,
+): void {
   const value = { configuration: configurationOf(invocation), webhook: invocation.webhook.name, mutated };
   originator.annotate?.(`mutation.webhook.admission.k8s.io/${turn}`, JSON.stringify(value));
 }
 
-export function mutatingAdmissionWebhook(parts: RegistryParts, caller: WebhookCaller): AdmissionPlugIn {
+export function mutatingAdmissionWebhook(parts: WebhookRegistryDependencies, caller: WebhookCaller): AdmissionPlugin {
   const registered = new RegisteredWebhooks(parts, mutatingWebhookConfiguration.type);
   /** Keyed by the write's options, which are the same object in both rounds. */
-  const firstRounds = new WeakMap<WriteOptions, RepeatedCalls>();
+  const firstRounds = new WeakMap<WriteOptions, ReinvocationTracker>();
 
   /** Returns the object after all webhooks, or `request.object` itself if none mutated it. */
   async function afterAll(request: AdmissionRequest, round: 1 | 2): Promise<KubeObject | undefined> {
     let { object } = request;
-    const calls = (round === 2 && firstRounds.get(request.options)) || new RepeatedCalls();
+    const calls = (round === 2 && firstRounds.get(request.options)) || new ReinvocationTracker();
     if (round === 1) firstRounds.set(request.options, calls);
     else calls.begin(object);
     for (const [index, invocation] of (await registered.ruling(request)).entries()) {
@@ -32,8 +37,8 @@ export function mutatingAdmissionWebhook(parts: RegistryParts, caller: WebhookCa
       const next = { ...request, object };
       if (!(await registered.selects(invocation, next))) continue;
       const turn = `round_${round - 1}_index_${index}`;
-      const changed = await changedBy(invocation, next, caller, turn);
-      tellOf(invocation, request, turn, changed !== undefined);
+      const changed = await callMutatingWebhook(invocation, next, caller, turn);
+      annotateMutation(invocation, request, turn, changed !== undefined);
       if (changed) {
         object = changed;
         calls.changed();

@@ -4,9 +4,9 @@
  */
 import { ForbiddenError } from '../../schemas/errors.js';
 import { PROTECTED_NAMESPACES } from '../../schemas/kinds/core/bootstrap-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
-export const namespaceLifecycle: AdmissionPlugIn = {
+export const namespaceLifecycle: AdmissionPlugin = {
   name: 'NamespaceLifecycle',
   looksAt: ({ definition, operation }) => definition.type === 'namespaces' && operation === 'DELETE',
   check({ key }) {

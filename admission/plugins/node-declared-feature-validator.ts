@@ -5,8 +5,8 @@
 import { ForbiddenError } from '../../schemas/errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { quoted } from '../../schemas/go/quote.js';
 
 /** Returns the features that the update needs, with Kubernetes' names and in its order. */
@@ -19,7 +19,7 @@ function neededFeatures({ spec: after }: Pod, { spec: before }: Pod): readonly s
   ];
 }
 
-export const nodeDeclaredFeatureValidator = (known: KnownObjects): AdmissionPlugIn => ({
+export const nodeDeclaredFeatureValidator = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'NodeDeclaredFeatureValidator',
   // Only `resize` can change resources.
   looksAt: ({ definition, operation, subresource }) =>

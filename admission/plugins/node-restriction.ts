@@ -2,11 +2,11 @@
 import { ForbiddenError } from '../../schemas/errors.js';
 import { nodeOfUser } from '../../schemas/kinds/access/node-user.js';
 import { splitKey } from '../../schemas/meta/object.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
-import type { Rights } from '../permissions/process-rights.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
+import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 
-export const nodeRestriction = (known: KnownObjects, rights: Rights): AdmissionPlugIn => ({
+export const nodeRestriction = (known: ObjectLookup, rights: AdmissionAuthorizer): AdmissionPlugin => ({
   name: 'NodeRestriction',
   // Writes by a node link are exempt: they come from the control plane, which knows the node's name itself.
   isFor: ({ class: origin, username, groups }) => origin === 'user' && nodeOfUser(username, groups) !== undefined,

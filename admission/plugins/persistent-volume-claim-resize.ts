@@ -4,15 +4,15 @@ import { storageClassOf } from '../../schemas/kinds/pod/claim-spec.js';
 import { storageClass } from '../../schemas/kinds/storage/storage-class.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { compareQuantities } from '../../schemas/meta/quantity.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 const WHY =
   'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize';
 
 const sizeOf = ({ spec }: KubeObject): string => spec?.resources?.requests?.storage ?? '0';
 
-export const persistentVolumeClaimResize = (known: KnownObjects): AdmissionPlugIn => ({
+export const persistentVolumeClaimResize = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'PersistentVolumeClaimResize',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'persistentvolumeclaims' && operation === 'UPDATE' && subresource === '',

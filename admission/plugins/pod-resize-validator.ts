@@ -2,17 +2,17 @@
  * PodResizeValidator: denies a resize beyond the node's allocatable resources, which would otherwise fail only later.
  */
 import { ForbiddenError } from '../../schemas/errors.js';
-import { amountsOf, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
+import { amountsOf, podRequests } from '../../schemas/kinds/pod/pod-requests.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { quoted } from '../../schemas/go/quote.js';
 
 const OS = 'kubernetes.io/os';
 const COMPARED = ['cpu', 'memory'];
 
-export const podResizeValidator = (known: KnownObjects): AdmissionPlugIn => ({
+export const podResizeValidator = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'PodResizeValidator',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'UPDATE' && subresource === 'resize',
@@ -37,7 +37,7 @@ export const podResizeValidator = (known: KnownObjects): AdmissionPlugIn => ({
 });
 
 function missingAt(node: KubeObject, spec: Pod['spec']): readonly string[] {
-  const [needs, room] = [podNeeds(spec), amountsOf(node['status']?.allocatable)];
+  const [needs, room] = [podRequests(spec), amountsOf(node['status']?.allocatable)];
   return COMPARED.flatMap((name) => {
     const [requested, allocatable] = [needs[name] ?? 0, room[name] ?? 0];
     return requested > allocatable ? `${name}, requested: ${requested}, allocatable: ${allocatable}` : [];

@@ -2,7 +2,7 @@
 import type { PodSecuritySettings } from '../configuration/pod-security-settings.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { isAnyStrict, isPrivileged, type Policy, textOf } from '../pod-security/policy-labels.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 
 const PREFIX = 'pod-security.kubernetes.io/';
 const MODES = ['enforce', 'audit', 'warn'] as const;

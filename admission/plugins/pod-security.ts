@@ -10,11 +10,11 @@ import type { LevelVersion, Policy } from '../pod-security/policy-labels.js';
 import { hasTemplate, isSignificantPodUpdate, templateIn } from '../pod-security/pod-templates.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { KnownObjects } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn, AdmissionRequest, WriteKind } from '../../runtime/writes/plug-in.js';
-import { followedPresence } from '../followed.js';
+import { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin, AdmissionRequest, WriteKind } from '../../runtime/writes/admission-plugin.js';
+import { watchPresence } from '../derived-value.js';
 import { PodSecurityExemptions } from './pod-security-exemptions.js';
-import { warningsOfPods } from './pods-beyond.js';
+import { existingPodWarnings } from './existing-pod-warnings.js';
 
 const PREFIX = 'pod-security.kubernetes.io/';
 
@@ -30,15 +30,15 @@ const standards = (): Promise<Standards> => (loading ??= import('../pod-security
 const isWritten = ({ operation, subresource }: WriteKind): boolean =>
   subresource === '' && (operation === 'CREATE' || operation === 'UPDATE');
 
-function makesPods(write: WriteKind): boolean {
+function hasPodTemplate(write: WriteKind): boolean {
   const { definition, subresource } = write;
   if (definition.type === 'pods') return isWritten(write) || subresource === 'ephemeralcontainers';
   return hasTemplate(definition.type) && isWritten(write);
 }
 
-export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: PodSecuritySettings): AdmissionPlugIn {
-  const known = new KnownObjects(caches);
-  const labelled = followedPresence(caches, 'namespaces', hasPolicy);
+export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: PodSecuritySettings): AdmissionPlugin {
+  const known = new ObjectLookup(caches);
+  const labelled = watchPresence(caches, 'namespaces', hasPolicy);
   const exemptions = new PodSecurityExemptions(settings);
   const { defaults } = settings ?? {};
   const isStrict = defaults !== undefined && isAnyStrict(defaults);
@@ -54,7 +54,7 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
     const pods = (await caches.of('pods')).list(name).filter((one) => !exemptions.isOfClass(one.object));
     const { violationsOf, reasonsOf } = await standards();
     const reasons = (pod: object) => reasonsOf(violationsOf(pod, policy.enforce));
-    warnings.push(...(await warningsOfPods({ name, level: textOf(policy.enforce) }, pods, reasons, clock)));
+    warnings.push(...(await existingPodWarnings({ name, level: textOf(policy.enforce) }, pods, reasons, clock)));
   }
 
   async function policyFor({ object }: AdmissionRequest): Promise<Policy> {
@@ -66,7 +66,7 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
     looksAt: (write) =>
       write.definition.type === 'namespaces'
         ? isWritten(write)
-        : makesPods(write) && (isStrict || (labelled.known ?? true)),
+        : hasPodTemplate(write) && (isStrict || (labelled.known ?? true)),
     onChange: (listener) => labelled.onChange(listener),
     letsPass({ object }) {
       if (isStrict) return false;
@@ -82,19 +82,19 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
       if (exemption !== undefined) return request.originator.annotate?.(`${PREFIX}exempt`, exemption);
       const { enforce, warn, audit } = await policyFor(request);
       if (definition.type !== 'pods') {
-        await auditOf(request, pod, audit);
-        return warnOf(request, pod, warn);
+        await auditViolations(request, pod, audit);
+        return warnAboutViolations(request, pod, warn);
       }
       if (oldObject && !isSignificantPodUpdate(object, oldObject)) return;
       request.originator.annotate?.(`${PREFIX}enforce-policy`, textOf(enforce));
-      await auditOf(request, object, audit);
-      await refuseBeyond(request, enforce);
-      if (textOf(warn) !== textOf(enforce)) await warnOf(request, object, warn);
+      await auditViolations(request, object, audit);
+      await enforceLevel(request, enforce);
+      if (textOf(warn) !== textOf(enforce)) await warnAboutViolations(request, object, warn);
     },
   };
 }
 
-async function refuseBeyond({ object }: AdmissionRequest, enforced: LevelVersion): Promise<void> {
+async function enforceLevel({ object }: AdmissionRequest, enforced: LevelVersion): Promise<void> {
   if (isPrivileged(enforced)) return;
   const { violationsOf, detailsOf } = await standards();
   const violations = violationsOf(object!, enforced);
@@ -104,7 +104,7 @@ async function refuseBeyond({ object }: AdmissionRequest, enforced: LevelVersion
 }
 
 /** Adds violations to the audit event, if auditing is enabled. */
-async function auditOf({ originator }: AdmissionRequest, pod: object | undefined, audited: LevelVersion) {
+async function auditViolations({ originator }: AdmissionRequest, pod: object | undefined, audited: LevelVersion) {
   if (!pod || isPrivileged(audited) || !originator.annotate) return;
   const { violationsOf, detailsOf } = await standards();
   const violations = violationsOf(pod, audited);
@@ -114,7 +114,11 @@ async function auditOf({ originator }: AdmissionRequest, pod: object | undefined
 }
 
 /** Skipped for originators that receive no warnings, such as controllers. */
-async function warnOf({ originator, warnings }: AdmissionRequest, pod: object | undefined, wanted: LevelVersion) {
+async function warnAboutViolations(
+  { originator, warnings }: AdmissionRequest,
+  pod: object | undefined,
+  wanted: LevelVersion,
+) {
   if (!pod || isPrivileged(wanted) || !originator.warnings) return;
   const { violationsOf, detailsOf } = await standards();
   const violations = violationsOf(pod, wanted);

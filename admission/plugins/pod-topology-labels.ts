@@ -1,18 +1,18 @@
 /** PodTopologyLabels: copies the node's zone and region labels to a pod, so that the pod can read them. */
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { type ObjectLookup, andThen } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 const LABELS = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 
-export const podTopologyLabels = (known: KnownObjects): AdmissionPlugIn => ({
+export const podTopologyLabels = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'PodTopologyLabels',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'CREATE' && (subresource === '' || subresource === 'binding'),
   change({ object, subresource }) {
     const node: string | undefined = subresource === '' ? object?.['spec']?.nodeName : object?.['target']?.name;
     if (!object || !node) return undefined;
-    return whenThere(known.find('nodes', node), (entry) => withLabels(object, entry?.labels));
+    return andThen(known.find('nodes', node), (entry) => withLabels(object, entry?.labels));
   },
 });
 

@@ -1,11 +1,11 @@
 /** Priority: sets a pod's priority and preemption policy from its PriorityClass, or from the default one. */
 import type { KubeObject, Pod, PodSpec, PriorityClass } from '../../schemas/meta/object.js';
 import { priorityClass } from '../../schemas/kinds/core/priority-class.js';
-import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { type ObjectLookup, andThen } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { completePod, forbidPod, isNewPod } from './completed-pod.js';
 
-export const priorityPlugIn = (known: KnownObjects): AdmissionPlugIn => ({
+export const priorityPlugin = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'Priority',
   looksAt: (write) =>
     isNewPod(write) || (write.definition.type === 'pods' && write.operation === 'UPDATE' && write.subresource === ''),
@@ -15,9 +15,9 @@ export const priorityPlugIn = (known: KnownObjects): AdmissionPlugIn => ({
     const name: string | undefined = object['spec']?.priorityClassName;
     // The lookup by name refreshes the cache if it lacks a newly created class.
     const named = name ? known.find(priorityClass.type, name) : undefined;
-    return whenThere(named, () =>
-      whenThere(known.all<PriorityClass>(priorityClass.type), (classes) =>
-        completePod(object, (pod) => givePriority(pod, classes)),
+    return andThen(named, () =>
+      andThen(known.all<PriorityClass>(priorityClass.type), (classes) =>
+        completePod(object, (pod) => setPriority(pod, classes)),
       ),
     );
   },
@@ -31,7 +31,7 @@ function withPriorityOf({ spec: before }: KubeObject, object: KubeObject): KubeO
 }
 
 /** Idempotent. Throws ForbiddenError for an unknown class, or for values that contradict the class. */
-export function givePriority(pod: Pod, classes: readonly PriorityClass[]): void {
+export function setPriority(pod: Pod, classes: readonly PriorityClass[]): void {
   const { spec } = pod;
   const chosen = classOf(pod, classes);
   const priority = chosen?.value ?? 0;

@@ -4,23 +4,28 @@
  */
 import { ForbiddenError, StatusError } from '../../schemas/errors.js';
 import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
-import { whyRefused } from '../../schemas/kinds/quota/charges.js';
+import { findQuotaViolation } from '../../schemas/kinds/quota/charges.js';
 import { isUncounted, measuredTypes, usageOf } from '../../schemas/kinds/quota/object-usage.js';
-import { isConcerned, limitedBy, type ResourceQuota, takenFrom } from '../../schemas/kinds/quota/quota-usage.js';
-import { mayNeedQuota, whyUncovered, type LimitedResource } from '../../schemas/kinds/quota/uncovered-usage.js';
+import {
+  matchesQuotaScopes,
+  enforcedLimitsOf,
+  type ResourceQuota,
+  additionalUsage,
+} from '../../schemas/kinds/quota/quota-usage.js';
+import { mayNeedQuota, findUncoveredUsage, type LimitedResource } from '../../schemas/kinds/quota/uncovered-usage.js';
 import type { Amounts } from '../../schemas/kinds/quota/usage.js';
-import { whyUnsaid } from '../../schemas/kinds/quota/unsaid-resources.js';
+import { findMissingResources } from '../../schemas/kinds/quota/missing-resources.js';
 import type { Charge } from '../../schemas/messages/quota-accounting.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { type KubeObject, keyOfObject, type ObjectKey, type Pod } from '../../schemas/meta/object.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { KnownObjects } from '../../runtime/writes/known-objects.js';
+import { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { ObjectAsks } from '../../runtime/writes/object-asks.js';
-import type { AdmissionPlugIn, AdmissionRequest, Hold, WriteKind } from '../../runtime/writes/plug-in.js';
-import { followedPresence, hasNone } from '../followed.js';
+import type { AdmissionPlugin, AdmissionRequest, Hold, WriteKind } from '../../runtime/writes/admission-plugin.js';
+import { watchPresence, hasNone } from '../derived-value.js';
 import { QuotaAccounts } from '../quota-accounts.js';
-import { refusedName } from '../../runtime/writes/refused-name.js';
+import { nameForDenial } from '../../runtime/writes/name-for-denial.js';
 
 /** Subresources that can raise usage. A claim's status may report more allocated storage than its spec requests. */
 const TAKING_SUBRESOURCES: Readonly<Record<string, string>> = { pods: 'resize', persistentvolumeclaims: 'status' };
@@ -32,20 +37,20 @@ function mayTake({ definition, operation, subresource }: WriteKind): boolean {
   return subresource === '' || subresource === TAKING_SUBRESOURCES[definition.type];
 }
 
-interface QuotaParts {
-  readonly known: KnownObjects;
+interface QuotaDependencies {
+  readonly known: ObjectLookup;
   readonly accounts: QuotaAccounts;
   readonly limited: readonly LimitedResource[];
 }
 
 /** `limited` lists the resources that may be used only if a quota covers them. */
-export function resourceQuotaPlugIn(
+export function resourceQuotaPlugin(
   caches: ResourceCaches,
   asks: ObjectAsks,
   limited: readonly LimitedResource[] = [],
-): AdmissionPlugIn {
-  const parts = { known: new KnownObjects(caches), accounts: new QuotaAccounts(asks), limited };
-  const presence = followedPresence(caches, resourceQuota.type);
+): AdmissionPlugin {
+  const parts = { known: new ObjectLookup(caches), accounts: new QuotaAccounts(asks), limited };
+  const presence = watchPresence(caches, resourceQuota.type);
   return {
     name: 'ResourceQuota',
     looksAt: (write) => mayTake(write) && (mayNeedQuota(limited, write.definition.type) || (presence.known ?? true)),
@@ -61,7 +66,7 @@ class QuotaHold implements Hold {
 
   constructor(
     private readonly request: AdmissionRequest,
-    private readonly parts: QuotaParts,
+    private readonly parts: QuotaDependencies,
   ) {}
 
   /** Charges the quotas in order of their names. Throws ForbiddenError. */
@@ -70,12 +75,12 @@ class QuotaHold implements Hold {
     if (!object || !this.#isCharged()) return;
     const quotas = await this.parts.known.all<ResourceQuota>(resourceQuota.type, object.metadata.namespace);
     const taken = quotas.map((quota) => [quota, this.#takenFrom(quota, object)] as const);
-    this.#refuseUncovered(quotas, object);
+    this.#denyUncovered(quotas, object);
     for (const [quota, amounts] of taken) {
       if (Object.keys(amounts).length === 0) continue;
       const charge = { id: this.#id, type: definition.type, amounts };
-      const why = dryRun ? whyRefused(quota, charge) : await this.#charge(keyOfObject(quota), charge);
-      if (why !== undefined) this.#refuse(why);
+      const why = dryRun ? findQuotaViolation(quota, charge) : await this.#charge(keyOfObject(quota), charge);
+      if (why !== undefined) this.#deny(why);
     }
   }
 
@@ -104,24 +109,24 @@ class QuotaHold implements Hold {
     }
   }
 
-  #refuseUncovered(quotas: readonly ResourceQuota[], object: KubeObject): void {
+  #denyUncovered(quotas: readonly ResourceQuota[], object: KubeObject): void {
     const { limited } = this.parts;
     const { definition, oldObject } = this.request;
     const { type } = definition;
     if (!mayNeedQuota(limited, type)) return;
     const before = oldObject && usageOf(type, oldObject);
-    const why = whyUncovered(limited, quotas, { type, now: usageOf(type, object), before });
-    if (why !== undefined) this.#refuse(why);
+    const why = findUncoveredUsage(limited, quotas, { type, now: usageOf(type, object), before });
+    if (why !== undefined) this.#deny(why);
   }
 
   #takenFrom(quota: ResourceQuota, object: KubeObject): Amounts {
     const { definition, oldObject } = this.request;
     const usage = usageOf(definition.type, object);
-    if (definition.type === 'pods' && isConcerned(quota, usage)) {
-      const why = whyUnsaid(object as Pod, Object.keys(limitedBy(quota) ?? {}));
-      if (why !== undefined) this.#refuse(`failed quota: ${quota.metadata.name}: ${why}`);
+    if (definition.type === 'pods' && matchesQuotaScopes(quota, usage)) {
+      const why = findMissingResources(object as Pod, Object.keys(enforcedLimitsOf(quota) ?? {}));
+      if (why !== undefined) this.#deny(`failed quota: ${quota.metadata.name}: ${why}`);
     }
-    return takenFrom(quota, definition.type, usage, oldObject && usageOf(definition.type, oldObject));
+    return additionalUsage(quota, definition.type, usage, oldObject && usageOf(definition.type, oldObject));
   }
 
   /**
@@ -137,9 +142,9 @@ class QuotaHold implements Hold {
     return hasDeadline(object) !== hasDeadline(oldObject);
   }
 
-  #refuse(why: string): never {
+  #deny(why: string): never {
     const { definition, object } = this.request;
     const { group, plural } = definition;
-    throw new ForbiddenError({ group, resource: plural, name: refusedName(object) }, why);
+    throw new ForbiddenError({ group, resource: plural, name: nameForDenial(object) }, why);
   }
 }

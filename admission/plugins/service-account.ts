@@ -17,10 +17,10 @@ import { MIRROR } from '../../schemas/kinds/pod/pod-annotations.js';
 import { podReferences } from '../../schemas/kinds/pod/pod-references.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { nameSuffix, type Random } from '../../runtime/process/random.js';
-import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { type ObjectLookup, andThen } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { completePod, forbidPod, isNewPod } from './completed-pod.js';
-import { isHeldToSecrets, whyNotDebuggable, whyNotMountable } from './mountable-secrets.js';
+import { enforcesMountableSecrets, checkEphemeralContainerSecrets, checkPodSecrets } from './mountable-secrets.js';
 
 const TOKEN_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';
 const TOKEN_VOLUME_PREFIX = 'kube-api-access-';
@@ -29,7 +29,7 @@ const TOKEN_SECONDS = 3607;
 
 const isMirror = ({ metadata }: KubeObject): boolean => metadata.annotations?.[MIRROR] !== undefined;
 
-export const serviceAccountPlugIn = (known: KnownObjects, clock: Clock, random: Random): AdmissionPlugIn => ({
+export const serviceAccountPlugin = (known: ObjectLookup, clock: Clock, random: Random): AdmissionPlugin => ({
   name: 'ServiceAccount',
   looksAt: (write) =>
     isNewPod(write) ||
@@ -37,12 +37,14 @@ export const serviceAccountPlugIn = (known: KnownObjects, clock: Clock, random: 
   change({ object, operation }) {
     if (!object) return undefined;
     if (operation === 'UPDATE')
-      return whenThere(accountOf(object, known, clock), (account) => {
+      return andThen(accountOf(object, known, clock), (account) => {
         checkDebugging(object as Pod, account?.object as ServiceAccount | undefined);
         return undefined;
       });
-    return whenThere(isMirror(object) ? undefined : accountOf(object, known, clock), (account) =>
-      completePod(object, (pod) => giveAccount(pod, account?.object as ServiceAccount | undefined, nameSuffix(random))),
+    return andThen(isMirror(object) ? undefined : accountOf(object, known, clock), (account) =>
+      completePod(object, (pod) =>
+        applyServiceAccount(pod, account?.object as ServiceAccount | undefined, nameSuffix(random)),
+      ),
     );
   },
 });
@@ -51,7 +53,7 @@ export const serviceAccountPlugIn = (known: KnownObjects, clock: Clock, random: 
  * Waits briefly for the default account: it is created just after its namespace, and clients often create a pod at
  * once.
  */
-function accountOf(pod: KubeObject, known: KnownObjects, clock: Clock): ReturnType<KnownObjects['find']> {
+function accountOf(pod: KubeObject, known: ObjectLookup, clock: Clock): ReturnType<ObjectLookup['find']> {
   const name: string = pod['spec']?.serviceAccountName || DEFAULT_SERVICE_ACCOUNT;
   const key = keyOf(pod.metadata.namespace, name);
   return name === DEFAULT_SERVICE_ACCOUNT
@@ -63,30 +65,30 @@ function accountOf(pod: KubeObject, known: KnownObjects, clock: Clock): ReturnTy
  * `account` is the one that the pod names, or `default`. `suffix` makes the token volume's name unique. Idempotent.
  * Throws ForbiddenError.
  */
-export function giveAccount(pod: Pod, account: ServiceAccount | undefined, suffix: string): void {
+export function applyServiceAccount(pod: Pod, account: ServiceAccount | undefined, suffix: string): void {
   const { spec, metadata } = pod;
   if (isMirror(pod)) {
-    const why = whyNoMirror(pod);
+    const why = findMirrorPodProblem(pod);
     if (why !== undefined) forbidPod(pod, `a mirror pod may not ${why}`);
     return;
   }
   spec.serviceAccountName ||= spec.serviceAccount || DEFAULT_SERVICE_ACCOUNT;
   spec.serviceAccount = spec.serviceAccountName;
   const name = spec.serviceAccountName;
-  if (!account) forbidPod(pod, whyNoAccount(`${metadata.namespace}`, name));
+  if (!account) forbidPod(pod, missingAccountMessage(`${metadata.namespace}`, name));
   const mounts = spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true;
   if (mounts) mountToken(spec, suffix);
   const secrets = account.imagePullSecrets;
   if (!spec.imagePullSecrets?.length && secrets?.length) spec.imagePullSecrets = [...secrets];
-  const why = isHeldToSecrets(account) ? whyNotMountable(pod, account) : undefined;
+  const why = enforcesMountableSecrets(account) ? checkPodSecrets(pod, account) : undefined;
   if (why !== undefined) forbidPod(pod, why);
 }
 
-const whyNoAccount = (namespace: string, name: string) =>
+const missingAccountMessage = (namespace: string, name: string) =>
   `error looking up service account ${namespace}/${name}: serviceaccount ${JSON.stringify(name)} not found`;
 
 /** A node creates mirror pods, and must not gain access to secrets or tokens through them. */
-function whyNoMirror(pod: Pod): string | undefined {
+function findMirrorPodProblem(pod: Pod): string | undefined {
   if (pod.spec.serviceAccountName) return 'reference service accounts';
   if (podReferences(pod).some((key) => key.startsWith('Secret/'))) return 'reference secrets';
   const hasToken = pod.spec.volumes?.some(({ projected }) =>
@@ -99,8 +101,8 @@ function whyNoMirror(pod: Pod): string | undefined {
 function checkDebugging(pod: Pod, account: ServiceAccount | undefined): void {
   const { serviceAccountName: name } = pod.spec;
   if (!name) forbidPod(pod, `no service account specified for pod ${pod.metadata.namespace}/${pod.metadata.name}`);
-  if (!account) forbidPod(pod, whyNoAccount(`${pod.metadata.namespace}`, name));
-  const why = isHeldToSecrets(account) ? whyNotDebuggable(pod, account) : undefined;
+  if (!account) forbidPod(pod, missingAccountMessage(`${pod.metadata.namespace}`, name));
+  const why = enforcesMountableSecrets(account) ? checkEphemeralContainerSecrets(pod, account) : undefined;
   if (why !== undefined) forbidPod(pod, why);
 }
 

@@ -6,28 +6,33 @@
 import { type FieldError, InvalidError } from '../../schemas/errors.js';
 import { service as definition } from '../../schemas/kinds/networking/service.js';
 import {
-  changesHoldings,
-  type Holding,
-  holdingsOf,
-  isForGood,
-} from '../../schemas/kinds/networking/service-holdings.js';
+  changesAllocations,
+  type AllocatedItem,
+  allocatedItemsOf,
+  isPermanentReservation,
+} from '../../schemas/kinds/networking/service-allocations.js';
 import type { Allocation, Written } from '../../schemas/messages/resource.js';
 import type { Service } from '../../schemas/meta/object.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { AdmissionPlugIn, AdmissionRequest, Hold } from '../../runtime/writes/plug-in.js';
-import { giveBack, type Reservation, type ReservationParts, Reservations } from '../service-allocation/reservations.js';
-import { allocatedSpec } from '../service-allocation/allocated-spec.js';
-import { ServiceStock } from '../service-allocation/service-stock.js';
+import type { AdmissionPlugin, AdmissionRequest, Hold } from '../../runtime/writes/admission-plugin.js';
+import {
+  releaseReservations,
+  type Reservation,
+  type ReservationDependencies,
+  Reservations,
+} from '../service-allocation/reservations.js';
+import { allocateSpec } from '../service-allocation/allocate-spec.js';
+import { ServiceAllocator } from '../service-allocation/service-allocator.js';
 
-export const serviceAllocation = (caches: ResourceCaches, random: Random): AdmissionPlugIn => ({
+export const serviceAllocation = (caches: ResourceCaches, random: Random): AdmissionPlugin => ({
   name: 'ServiceAllocation',
   looksAt: ({ definition: { type }, operation }) => type === definition.type && operation !== 'CONNECT',
   complete: (request, client) => new ServiceHold(request, { caches, random, client }),
 });
 
-const sameHolding = (a: Holding) => (b: Holding) => a.type === b.type && a.name === b.name;
-const without = (all: readonly Holding[], some: readonly Holding[]) =>
+const sameHolding = (a: AllocatedItem) => (b: AllocatedItem) => a.type === b.type && a.name === b.name;
+const without = (all: readonly AllocatedItem[], some: readonly AllocatedItem[]) =>
   all.filter((one) => !some.some(sameHolding(one)));
 
 class ServiceHold implements Hold {
@@ -43,7 +48,7 @@ class ServiceHold implements Hold {
 
   constructor(
     private readonly request: AdmissionRequest,
-    private readonly parts: ReservationParts,
+    private readonly parts: ReservationDependencies,
   ) {
     this.#next = request.object as Service | undefined;
     this.#previous = request.oldObject as Service | undefined;
@@ -53,29 +58,29 @@ class ServiceHold implements Hold {
     const next = this.#next;
     const previous = this.#previous;
     if (previous) this.#before = await this.#reservationsOf(previous);
-    if (!next || !changesHoldings(next, previous)) return undefined;
-    if (!previous) refuseBadName(next);
+    if (!next || !changesAllocations(next, previous)) return undefined;
+    if (!previous) assertValidName(next);
     this.#reservations = new Reservations(this.parts, next.metadata, this.request.dryRun);
-    const spec = await allocatedSpec(next, previous, new ServiceStock(this.parts), this.#reservations);
+    const spec = await allocateSpec(next, previous, new ServiceAllocator(this.parts), this.#reservations);
     return { basis: previous?.metadata.resourceVersion ?? '', spec, reservations: this.#reservations.uids };
   }
 
   async settle(written: Written | undefined): Promise<void> {
     const isDeleted = written?.result === 'deleted';
-    const held = written && !isDeleted ? holdingsOf(written.stored.object as Service) : [];
+    const held = written && !isDeleted ? allocatedItemsOf(written.stored.object as Service) : [];
     await this.#reservations?.giveBack(held);
     if (!written || !this.#previous) return;
-    if (isDeleted) await this.#clearAway();
-    if (isDeleted || this.#reservations) await this.#release(without(holdingsOf(this.#previous), held));
+    if (isDeleted) await this.#cleanUp();
+    if (isDeleted || this.#reservations) await this.#release(without(allocatedItemsOf(this.#previous), held));
   }
 
-  async #release(former: readonly Holding[]): Promise<void> {
+  async #release(former: readonly AllocatedItem[]): Promise<void> {
     const released = this.#before.filter((reservation) => former.some(sameHolding(reservation)));
-    if (released.length > 0) await giveBack(this.parts.client, released);
+    if (released.length > 0) await releaseReservations(this.parts.client, released);
   }
 
   /** As in Kubernetes, deletes the Endpoints of the same name, so that a new Service does not inherit them. */
-  async #clearAway(): Promise<void> {
+  async #cleanUp(): Promise<void> {
     const { caches, client } = this.parts;
     const { key } = this.request;
     const endpoints = (await caches.of('endpoints').catch(() => undefined))?.get(key);
@@ -84,7 +89,7 @@ class ServiceHold implements Hold {
 
   async #reservationsOf(object: Service): Promise<readonly Reservation[]> {
     const { caches, client } = this.parts;
-    const held = holdingsOf(object).filter((holding) => !isForGood(holding, object.metadata));
+    const held = allocatedItemsOf(object).filter((holding) => !isPermanentReservation(holding, object.metadata));
     const found = held.map(async (holding): Promise<Reservation | undefined> => {
       const { type, name } = holding;
       const cached = (await caches.of(type)).get(name)?.uid;
@@ -96,7 +101,7 @@ class ServiceHold implements Hold {
 }
 
 /** A reservation needs valid metadata for its Service. Throws InvalidError. */
-function refuseBadName(next: Service): void {
+function assertValidName(next: Service): void {
   const errors: FieldError[] = definition.validate(next);
   if (errors.some(({ field }) => field.startsWith('metadata.')))
     throw new InvalidError({ group: '', kind: 'Service', name: next.metadata.name }, errors);

@@ -4,14 +4,14 @@
  */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../schemas/kinds/storage/storage-admission.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 const FINALIZERS: Readonly<Record<string, string>> = {
   persistentvolumeclaims: CLAIM_PROTECTION,
   persistentvolumes: VOLUME_PROTECTION,
 };
 
-export const storageObjectInUseProtection: AdmissionPlugIn = {
+export const storageObjectInUseProtection: AdmissionPlugin = {
   name: 'StorageObjectInUseProtection',
   looksAt: ({ definition, operation, subresource }) =>
     FINALIZERS[definition.type] !== undefined && operation === 'CREATE' && subresource === '',

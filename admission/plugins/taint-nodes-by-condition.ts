@@ -1,10 +1,10 @@
 /** TaintNodesByCondition: a node that registers through the API gets no pods until it reports that it is ready. */
 import type { Taint } from '../../schemas/meta/object.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 const NOT_READY: Taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
 
-export const taintNodesByCondition: AdmissionPlugIn = {
+export const taintNodesByCondition: AdmissionPlugin = {
   name: 'TaintNodesByCondition',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'nodes' && operation === 'CREATE' && subresource === '',

@@ -2,13 +2,13 @@
 import { validatingAdmissionPolicyBinding } from '../../schemas/kinds/admission/admission-policy-binding.js';
 import { validatingAdmissionPolicy as policyKind } from '../../schemas/kinds/admission/validating-admission-policy.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { BoundPolicies } from '../policies/bound-policies.js';
-import type { PolicyParts } from '../policies/invocations.js';
+import type { PolicyDependencies } from '../policies/invocations.js';
 import type { ValidatingBinding } from '../policies/validate.js';
 import type { ValidatingPolicy } from '../policies/validating-policy.js';
 
-export function validatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyParts): AdmissionPlugIn {
+export function validatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyDependencies): AdmissionPlugin {
   const types = { policies: policyKind.type, bindings: validatingAdmissionPolicyBinding.type };
   const policies = new BoundPolicies<ValidatingPolicy, ValidatingBinding>(caches, parts.kinds, types);
   return {

@@ -3,12 +3,12 @@
  * have finished, the denial that arrived first is thrown.
  */
 import { validatingWebhookConfiguration } from '../../schemas/kinds/admission/webhook-configuration.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import type { Invocation } from '../webhooks/admission-webhook.js';
-import { RegisteredWebhooks, type RegistryParts } from '../webhooks/registered-webhooks.js';
+import { RegisteredWebhooks, type WebhookRegistryDependencies } from '../webhooks/registered-webhooks.js';
 import type { WebhookCaller } from '../webhooks/webhook-caller.js';
 
-export function validatingAdmissionWebhook(parts: RegistryParts, caller: WebhookCaller): AdmissionPlugIn {
+export function validatingAdmissionWebhook(parts: WebhookRegistryDependencies, caller: WebhookCaller): AdmissionPlugin {
   const registered = new RegisteredWebhooks(parts, validatingWebhookConfiguration.type);
   return {
     name: 'ValidatingAdmissionWebhook',

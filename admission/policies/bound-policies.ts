@@ -7,9 +7,9 @@ import type {
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { type Followed, followedObjects } from '../followed.js';
-import { isBeyondRules, ruledVersion } from '../matching/ruled-version.js';
-import type { WriteKind } from '../../runtime/writes/plug-in.js';
+import { type DerivedValue, watchObjects } from '../derived-value.js';
+import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
+import type { WriteKind } from '../../runtime/writes/admission-plugin.js';
 
 /** The fields that validating and mutating policies share. */
 export type Policy = KubeObject & {
@@ -36,8 +36,8 @@ export interface BoundPolicy<P, B> {
 const REVIEWS: readonly string[] = ['authentication.k8s.io', 'authorization.k8s.io'];
 
 export class BoundPolicies<P extends Policy, B extends Binding> {
-  readonly #policies: Followed<readonly P[]>;
-  readonly #bindings: Followed<readonly B[]>;
+  readonly #policies: DerivedValue<readonly P[]>;
+  readonly #bindings: DerivedValue<readonly B[]>;
   /** Computed on demand and cleared on every change. */
   #bound: readonly BoundPolicy<P, B>[] | undefined;
 
@@ -46,8 +46,8 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
     private readonly kinds: KindCatalog,
     types: { readonly policies: string; readonly bindings: string },
   ) {
-    this.#policies = followedObjects(caches, types.policies);
-    this.#bindings = followedObjects(caches, types.bindings);
+    this.#policies = watchObjects(caches, types.policies);
+    this.#bindings = watchObjects(caches, types.bindings);
     this.onChange(() => {
       this.#bound = undefined;
     });
@@ -64,12 +64,12 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
   mayMean(write: WriteKind): boolean {
     const { definition } = write;
     const versions = this.kinds.versionsOf(definition.type);
-    if (isBeyondRules(definition, versions) || REVIEWS.includes(definition.group)) return false;
+    if (isExemptFromRules(definition, versions) || REVIEWS.includes(definition.group)) return false;
     const [policies, bindings] = [this.#policies.known, this.#bindings.known];
     if (!policies || !bindings) return true;
     return this.#joined(policies, bindings).some(({ policy: { spec } }) => {
       const { resourceRules: rules, matchPolicy } = spec.matchConstraints ?? {};
-      return ruledVersion({ rules, matchPolicy }, write, versions) !== undefined;
+      return findMatchingVersion({ rules, matchPolicy }, write, versions) !== undefined;
     });
   }
 

@@ -4,12 +4,12 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Turn } from '../../runtime/process/turn.js';
-import { ruledVersion } from '../matching/ruled-version.js';
-import { isSelected, type Selectors } from '../matching/selected.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import { placeOf } from '../matching/write-names.js';
+import { findMatchingVersion } from '../matching/match-rules.js';
+import { matchesSelectors, type Selectors } from '../matching/match-selectors.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
+import { nameAndNamespaceOf } from '../matching/write-names.js';
 import type { Binding, BoundPolicy, Policy } from './bound-policies.js';
-import type { FactParts } from '../matching/facts.js';
+import type { CelVariableDependencies } from '../matching/cel-variables.js';
 import { ConfigurationError, paramDefinition, parametersOf } from './parameters.js';
 
 /** One evaluation of a policy. */
@@ -22,13 +22,13 @@ export interface Invocation<P, B> {
 }
 
 /** A misconfigured policy or binding. Not reported if the failure policy is Ignore. */
-export interface Mistake<P, B> {
+export interface Misconfiguration<P, B> {
   readonly policy: P;
   readonly binding?: B;
   readonly message: string;
 }
 
-export interface PolicyParts extends FactParts {
+export interface PolicyDependencies extends CelVariableDependencies {
   readonly turn: Turn;
   readonly kinds: KindCatalog;
 }
@@ -36,10 +36,13 @@ export interface PolicyParts extends FactParts {
 export async function invocationsOf<P extends Policy, B extends Binding>(
   request: AdmissionRequest,
   all: readonly BoundPolicy<P, B>[],
-  parts: PolicyParts,
-): Promise<{ readonly invocations: readonly Invocation<P, B>[]; readonly mistakes: readonly Mistake<P, B>[] }> {
+  parts: PolicyDependencies,
+): Promise<{
+  readonly invocations: readonly Invocation<P, B>[];
+  readonly mistakes: readonly Misconfiguration<P, B>[];
+}> {
   const invocations: Invocation<P, B>[] = [];
-  const mistakes: Mistake<P, B>[] = [];
+  const mistakes: Misconfiguration<P, B>[] = [];
   const attempt = async (policy: P, binding: B | undefined, act: () => Promise<void>) => {
     try {
       await act();
@@ -50,7 +53,7 @@ export async function invocationsOf<P extends Policy, B extends Binding>(
       mistakes.push({ policy, ...(binding && { binding }), message });
     }
   };
-  const { namespace } = placeOf(request);
+  const { namespace } = nameAndNamespaceOf(request);
   for (const { policy, bindings } of all) {
     const { matchConstraints, paramKind } = policy.spec;
     const version = await matchedVersion(request, matchConstraints, parts);
@@ -74,14 +77,14 @@ export async function invocationsOf<P extends Policy, B extends Binding>(
 async function matchedVersion(
   request: AdmissionRequest,
   match: IMatchResources | undefined,
-  { known, kinds }: PolicyParts,
+  { known, kinds }: PolicyDependencies,
 ): Promise<KindDefinition | undefined> {
   const { definition } = request;
   if (!match) return definition;
   const { matchPolicy, resourceRules: rules, excludeResourceRules } = match;
   const versions = kinds.versionsOf(definition.type);
-  const name = placeOf(request).name ?? '';
-  if (ruledVersion({ rules: excludeResourceRules, matchPolicy }, request, versions, name)) return undefined;
-  const version = rules?.length ? ruledVersion({ rules, matchPolicy }, request, versions, name) : definition;
-  return version && (await isSelected(match as Selectors, request, known)) ? version : undefined;
+  const name = nameAndNamespaceOf(request).name ?? '';
+  if (findMatchingVersion({ rules: excludeResourceRules, matchPolicy }, request, versions, name)) return undefined;
+  const version = rules?.length ? findMatchingVersion({ rules, matchPolicy }, request, versions, name) : definition;
+  return version && (await matchesSelectors(match as Selectors, request, known)) ? version : undefined;
 }

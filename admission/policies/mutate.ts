@@ -2,15 +2,15 @@
 import { StatusError } from '../../schemas/errors.js';
 import { type KubeObject, keyOfObject } from '../../schemas/meta/object.js';
 import { isConditionFailure } from '../matching/match-conditions.js';
-import { shownIn } from '../matching/shown-in.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import { answeredBy } from '../matching/asked-rights.js';
-import type { RepeatedCalls } from '../webhooks/repeated-calls.js';
-import { placeOf } from '../matching/write-names.js';
+import { convertToVersion } from '../matching/convert-to-version.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
+import { evaluateWithAuthorizer } from '../matching/cel-authorizer.js';
+import type { ReinvocationTracker } from '../webhooks/reinvocation-tracker.js';
+import { nameAndNamespaceOf } from '../matching/write-names.js';
 import type { Binding, BoundPolicy } from './bound-policies.js';
-import { factsOf } from '../matching/facts.js';
-import { type Invocation, invocationsOf, type PolicyParts } from './invocations.js';
-import { isWanted, mutated, type MutatingPolicy } from './mutating-policy.js';
+import { buildCelVariables } from '../matching/cel-variables.js';
+import { type Invocation, invocationsOf, type PolicyDependencies } from './invocations.js';
+import { matchesConditions, applyMutations, type MutatingPolicy } from './mutating-policy.js';
 import { formOf } from './object-form.js';
 
 interface Failure {
@@ -28,8 +28,8 @@ interface Failure {
 export async function mutate(
   request: AdmissionRequest & { readonly object: KubeObject },
   all: readonly BoundPolicy<MutatingPolicy, Binding>[],
-  parts: PolicyParts,
-  { calls, round }: { readonly calls: RepeatedCalls; readonly round: 1 | 2 },
+  parts: PolicyDependencies,
+  { calls, round }: { readonly calls: ReinvocationTracker; readonly round: 1 | 2 },
 ): Promise<KubeObject> {
   const { invocations, mistakes } = await invocationsOf(request, all, parts);
   const failures: Failure[] = [...mistakes];
@@ -39,7 +39,7 @@ export async function mutate(
     const { policy, binding } = invocation;
     const id = idOf(invocation);
     if (round === 2 && !calls.isDue(id)) continue;
-    const next = await changed({ ...request, object }, invocation, parts, (message) => {
+    const next = await applyInvocation({ ...request, object }, invocation, parts, (message) => {
       if (policy.spec.failurePolicy !== 'Ignore') failures.push({ policy, binding, message, reason: 'Invalid' });
     });
     if (!next) continue;
@@ -48,7 +48,7 @@ export async function mutate(
     object = next;
   }
   calls.end(object);
-  if (failures.length > 0) throw refusal(request, failures);
+  if (failures.length > 0) throw denial(request, failures);
   return object;
 }
 
@@ -56,36 +56,37 @@ const idOf = ({ policy, binding, params }: Invocation<MutatingPolicy, Binding>):
   [policy, binding, params].map((one) => one && keyOfObject(one)).join(' ');
 
 /** Returns undefined if the policy's match conditions are not met or fail. */
-async function changed(
+async function applyInvocation(
   request: AdmissionRequest & { readonly object: KubeObject },
   { policy, version, params }: Invocation<MutatingPolicy, Binding>,
-  parts: PolicyParts,
+  parts: PolicyDependencies,
   onFailure: (message: string) => void,
 ): Promise<KubeObject | undefined> {
   const { subresource, object } = request;
-  const facts = { ...(await factsOf(request, version, parts)), params };
+  const facts = { ...(await buildCelVariables(request, version, parts)), params };
   try {
-    if (!(await answeredBy(() => isWanted(policy, facts)))) return undefined;
+    if (!(await evaluateWithAuthorizer(() => matchesConditions(policy, facts)))) return undefined;
   } catch (error) {
     if (!isConditionFailure(error)) throw error;
     onFailure(error.message);
     return undefined;
   }
-  const shown = shownIn(version, object, request);
+  const shown = convertToVersion(version, object, request);
   const form = formOf(version, subresource);
-  const { result, failures } = await answeredBy(() => mutated(policy, shown, facts, form));
+  const { result, failures } = await evaluateWithAuthorizer(() => applyMutations(policy, shown, facts, form));
   for (const failure of failures) onFailure(failure);
-  return result === shown ? object : shownIn(request.definition, result, { ...request, definition: version });
+  return result === shown ? object : convertToVersion(request.definition, result, { ...request, definition: version });
 }
 
-function refusal({ definition, ...request }: AdmissionRequest, failures: readonly Failure[]): StatusError {
+function denial({ definition, ...request }: AdmissionRequest, failures: readonly Failure[]): StatusError {
   const causes = failures.map(({ policy, binding, message }) => {
     const { name } = policy.metadata;
     const who = binding ? `policy '${name}' with binding '${binding.metadata.name}'` : `policy ${JSON.stringify(name)}`;
     return { message: `${who} denied request: ${message}` };
   });
   const { group, plural: kind } = definition;
-  const name = placeOf({ definition, ...request }).name || request.object?.metadata?.generateName || 'Unknown';
+  const name =
+    nameAndNamespaceOf({ definition, ...request }).name || request.object?.metadata?.generateName || 'Unknown';
   const details = { name, ...(group && { group }), kind, causes };
   return new StatusError(403, failures[0]!.reason ?? 'Forbidden', causes[0]!.message, details);
 }

@@ -16,7 +16,7 @@ import { PatchTestError, UnprocessablePatchError } from '../../schemas/patch/pat
 export class MutationError extends Error {}
 
 /** Merges an ApplyConfiguration, leaving the fields that it does not mention unchanged. Throws MutationError. */
-export function withParts(object: KubeObject, value: Value, schema: ValueSchema): KubeObject {
+export function applyConfiguration(object: KubeObject, value: Value, schema: ValueSchema): KubeObject {
   checkNames(value, 'Object');
   const parts = { ...(jsonOf(value) as object), apiVersion: object.apiVersion, kind: object.kind };
   const why = findSchemaViolation(parts, schema);
@@ -28,7 +28,7 @@ export function withParts(object: KubeObject, value: Value, schema: ValueSchema)
 }
 
 /** Returns the object unchanged if a `test` operation fails. Throws MutationError. */
-export function withPatch(object: KubeObject, value: Value): KubeObject {
+export function applyJsonPatchMutation(object: KubeObject, value: Value): KubeObject {
   if (value instanceof ListValue) for (let i = 0; i < value.size; i++) checkPatchValue(value.at(i));
   try {
     return applyJsonPatch(object, jsonOf(value));

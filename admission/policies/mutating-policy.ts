@@ -4,9 +4,9 @@ import type { Compiled } from '../../schemas/kinds/admission/admission-expressio
 import { compileMutation, mutationText } from '../../schemas/kinds/admission/mutation-expression.js';
 import { compileVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { areMet, compiledConditions, type MatchConditions } from '../matching/match-conditions.js';
-import { Evaluation, type Facts } from '../matching/evaluation.js';
-import { MutationError, withParts, withPatch } from './mutated-object.js';
+import { areConditionsMet, compileConditions, type MatchConditions } from '../matching/match-conditions.js';
+import { Evaluation, type CelVariables } from '../matching/evaluation.js';
+import { MutationError, applyConfiguration, applyJsonPatchMutation } from './mutated-object.js';
 import type { ObjectForm } from './object-form.js';
 
 export type MutatingPolicy = KubeObject & { readonly spec: IMutatingAdmissionPolicySpec };
@@ -43,7 +43,7 @@ function compile({
   const variables = compileVariables(named, paramKind !== undefined);
   return {
     variables,
-    conditions: compiledConditions(matchConditions, variables),
+    conditions: compileConditions(matchConditions, variables),
     mutations: mutations.map((mutation) => ({
       text: mutationText(mutation),
       compiled: compileMutation(mutation, variables),
@@ -52,15 +52,15 @@ function compile({
   };
 }
 
-/** Whether the policy's match conditions are met. Throws what `areMet` throws. */
-export const isWanted = (policy: MutatingPolicy, facts: Facts): boolean =>
-  areMet(compiledPolicy(policy).conditions, facts);
+/** Whether the policy's match conditions are met. Throws what `areConditionsMet` throws. */
+export const matchesConditions = (policy: MutatingPolicy, facts: CelVariables): boolean =>
+  areConditionsMet(compiledPolicy(policy).conditions, facts);
 
 /** Each mutation sees the result of the previous ones. A failed mutation changes nothing. */
-export function mutated(
+export function applyMutations(
   policy: MutatingPolicy,
   object: KubeObject,
-  facts: Facts,
+  facts: CelVariables,
   form: ObjectForm,
 ): { readonly result: KubeObject; readonly failures: readonly string[] } {
   const { mutations, variables } = compiledPolicy(policy);
@@ -68,7 +68,7 @@ export function mutated(
   let result = object;
   for (const mutation of mutations) {
     try {
-      result = form.completed(result, changedBy(mutation, result, { ...facts, object: result }, variables, form));
+      result = form.completed(result, applyMutation(mutation, result, { ...facts, object: result }, variables, form));
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       failures.push(error.message);
@@ -77,15 +77,15 @@ export function mutated(
   return { result, failures };
 }
 
-function changedBy(
+function applyMutation(
   { compiled, text, isPatch }: Mutation,
   object: KubeObject,
-  facts: Facts,
+  facts: CelVariables,
   variables: PolicyVariables,
   { schema }: ObjectForm,
 ): KubeObject {
   if ('error' in compiled) throw new MutationError(compiled.error);
   const answer = new Evaluation(facts, variables, COST_MAX).answer(compiled, text);
   if ('error' in answer) throw new MutationError(answer.error);
-  return isPatch ? withPatch(object, answer.value) : withParts(object, answer.value, schema);
+  return isPatch ? applyJsonPatchMutation(object, answer.value) : applyConfiguration(object, answer.value, schema);
 }

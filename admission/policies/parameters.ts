@@ -4,7 +4,7 @@ import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { matchesSelector } from '../../schemas/meta/label-selector.js';
 import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { Binding, Policy } from './bound-policies.js';
 
 /** A misconfigured policy or binding, which counts as a failure of the policy. */
@@ -25,10 +25,10 @@ export async function parametersOf(
   definition: KindDefinition | undefined,
   ref: ParamRef | undefined,
   namespace: string | undefined,
-  known: KnownObjects,
+  known: ObjectLookup,
 ): Promise<readonly (KubeObject | undefined)[]> {
   if (!definition || !ref) return [undefined];
-  const place = placeOf(definition, ref, namespace);
+  const place = paramNamespace(definition, ref, namespace);
   const found = ref.name
     ? await named(definition, ref.name, place, known)
     : await selected(definition, ref, place, known);
@@ -39,7 +39,11 @@ export async function parametersOf(
   return conversion ? found.map((object) => conversion.fromStored(object)) : found;
 }
 
-function placeOf({ namespaced }: KindDefinition, ref: ParamRef, namespace: string | undefined): string | undefined {
+function paramNamespace(
+  { namespaced }: KindDefinition,
+  ref: ParamRef,
+  namespace: string | undefined,
+): string | undefined {
   if (!namespaced) {
     if (!ref.namespace) return undefined;
     throw new ConfigurationError('paramRef.namespace must not be provided for a cluster-scoped `paramKind`');
@@ -51,7 +55,7 @@ function placeOf({ namespaced }: KindDefinition, ref: ParamRef, namespace: strin
   );
 }
 
-async function named({ type }: KindDefinition, name: string, namespace: string | undefined, known: KnownObjects) {
+async function named({ type }: KindDefinition, name: string, namespace: string | undefined, known: ObjectLookup) {
   const entry = await known.find(type, keyOf(namespace, name));
   return entry ? [entry.object] : [];
 }
@@ -60,7 +64,7 @@ async function selected(
   { type }: KindDefinition,
   { selector }: ParamRef,
   namespace: string | undefined,
-  known: KnownObjects,
+  known: ObjectLookup,
 ) {
   const all = await known.all(type);
   return all.filter(({ metadata }) => {

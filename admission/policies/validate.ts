@@ -2,11 +2,11 @@
 import type { IValidatingAdmissionPolicyBindingSpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import { ForbiddenError, StatusError } from '../../schemas/errors.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
-import { placeOf } from '../matching/write-names.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
+import { nameAndNamespaceOf } from '../matching/write-names.js';
 import type { BoundPolicy } from './bound-policies.js';
-import { factsOf } from '../matching/facts.js';
-import { invocationsOf, type PolicyParts } from './invocations.js';
+import { buildCelVariables } from '../matching/cel-variables.js';
+import { invocationsOf, type PolicyDependencies } from './invocations.js';
 import { type ValidatingPolicy, type Violation, violationsOf } from './validating-policy.js';
 
 export type ValidatingBinding = KubeObject & { readonly spec: IValidatingAdmissionPolicyBindingSpec };
@@ -21,18 +21,18 @@ const CODES: Readonly<Record<string, number>> = { Forbidden: 403, Invalid: 422, 
 export async function validate(
   request: AdmissionRequest,
   all: readonly BoundPolicy<ValidatingPolicy, ValidatingBinding>[],
-  parts: PolicyParts,
+  parts: PolicyDependencies,
 ): Promise<void> {
   const { invocations, mistakes } = await invocationsOf(request, all, parts);
-  const refusals = mistakes.map(({ policy, binding, message }) => refusal(request, policy, binding, { message }));
+  const refusals = mistakes.map(({ policy, binding, message }) => denial(request, policy, binding, { message }));
   for (const { policy, binding, version, params } of invocations) {
-    const facts = { ...(await factsOf(request, version, parts)), params };
+    const facts = { ...(await buildCelVariables(request, version, parts)), params };
     const actions: readonly string[] = binding.spec.validationActions ?? [];
     const { annotate } = request.originator;
     const tell = annotate && ((key: string, value: string) => annotate(`${policy.metadata.name}/${key}`, value));
     for (const violation of await violationsOf(policy, facts, parts.turn, tell)) {
       if (actions.includes('Audit')) annotate?.(FAILURE, failureText(policy, binding, violation));
-      if (actions.includes('Deny')) refusals.push(refusal(request, policy, binding, violation));
+      if (actions.includes('Deny')) refusals.push(denial(request, policy, binding, violation));
       if (actions.includes('Warn')) request.warnings.push(warning(policy, binding, violation));
     }
   }
@@ -54,7 +54,7 @@ const failureText = (policy: KubeObject, binding: ValidatingBinding, { message, 
 const warning = (policy: KubeObject, binding: KubeObject, { message }: Violation): string =>
   `Validation failed for ValidatingAdmissionPolicy '${policy.metadata.name}' with binding '${binding.metadata.name}': ${message}`;
 
-function refusal(
+function denial(
   request: AdmissionRequest,
   policy: KubeObject,
   binding: KubeObject | undefined,
@@ -63,7 +63,7 @@ function refusal(
   const through = binding ? ` with binding '${binding.metadata.name}'` : '';
   const why = `ValidatingAdmissionPolicy '${policy.metadata.name}'${through} denied request: ${message}`;
   const { group, plural: resource } = request.definition;
-  const name = placeOf(request).name || request.object?.metadata?.generateName || 'Unknown';
+  const name = nameAndNamespaceOf(request).name || request.object?.metadata?.generateName || 'Unknown';
   const forbidden = new ForbiddenError({ group, resource, name }, why);
   const causes = [{ message: why }];
   return new StatusError(CODES[reason] ?? 422, reason, forbidden.message, { ...forbidden.details, causes });

@@ -8,10 +8,15 @@ import {
   withoutAuthorizer,
 } from '../../schemas/kinds/admission/policy-variables.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { areMet, compiledConditions, isConditionFailure, type MatchConditions } from '../matching/match-conditions.js';
+import {
+  areConditionsMet,
+  compileConditions,
+  isConditionFailure,
+  type MatchConditions,
+} from '../matching/match-conditions.js';
 import type { Turn } from '../../runtime/process/turn.js';
-import { answeredBy } from '../matching/asked-rights.js';
-import { BudgetError, Evaluation, type Facts } from '../matching/evaluation.js';
+import { evaluateWithAuthorizer } from '../matching/cel-authorizer.js';
+import { BudgetError, Evaluation, type CelVariables } from '../matching/evaluation.js';
 
 export type ValidatingPolicy = KubeObject & { readonly spec: IValidatingAdmissionPolicySpec };
 
@@ -50,7 +55,7 @@ function compile(spec: IValidatingAdmissionPolicySpec): CompiledPolicy {
   const { known } = variables;
   return {
     variables,
-    conditions: compiledConditions(spec.matchConditions, variables),
+    conditions: compileConditions(spec.matchConditions, variables),
     validations: (spec.validations ?? []).map((validation) => ({
       ...validation,
       compiled: compileTyped(validation.expression, known, [BOOL]),
@@ -71,7 +76,7 @@ function compile(spec: IValidatingAdmissionPolicySpec): CompiledPolicy {
  */
 export async function violationsOf(
   policy: ValidatingPolicy,
-  facts: Facts,
+  facts: CelVariables,
   turn: Turn,
   annotate?: (key: string, value: string) => void,
 ): Promise<readonly Violation[]> {
@@ -79,16 +84,16 @@ export async function violationsOf(
   const failed = (message: string): readonly Violation[] =>
     policy.spec.failurePolicy === 'Ignore' ? [] : [{ message }];
   try {
-    if (!(await answeredBy(() => areMet(compiled.conditions, facts)))) return [];
+    if (!(await evaluateWithAuthorizer(() => areConditionsMet(compiled.conditions, facts)))) return [];
     const evaluation = new Evaluation(facts, compiled.variables, COST_MAX);
     const found: Violation[] = [];
     for (const [index, validation] of compiled.validations.entries()) {
       const before = evaluation.left;
-      const wrong = await answeredBy(() => violations(validation, evaluation, compiled, failed));
+      const wrong = await evaluateWithAuthorizer(() => violations(validation, evaluation, compiled, failed));
       found.push(...wrong.map((one) => ({ ...one, index })));
       if (before - evaluation.left > LONG_COST) await new Promise<void>((next) => turn.afterThisTurn(next));
     }
-    const others = await answeredBy(() => annotationFailures(compiled, facts, annotate));
+    const others = await evaluateWithAuthorizer(() => annotationFailures(compiled, facts, annotate));
     return [...found, ...others.flatMap(failed)];
   } catch (error) {
     if (error instanceof BudgetError || isConditionFailure(error)) return failed(error.message);
@@ -106,14 +111,14 @@ function violations(
   const answer = evaluation.answer(compiled, expression);
   if ('error' in answer) return failed(answer.error);
   if (answer.value === true) return [];
-  const own = madeMessage(validation, evaluation, variables);
+  const own = evaluateMessage(validation, evaluation, variables);
   return [{ reason, message: own || message?.trim() || `failed expression: ${expression.trim()}` }];
 }
 
 /**
  * Evaluates `messageExpression`. Returns undefined if it is absent, fails, or yields a multi-line or oversized message.
  */
-function madeMessage(
+function evaluateMessage(
   { compiledMessage, messageExpression = '' }: CompiledPolicy['validations'][number],
   evaluation: Evaluation,
   { known }: PolicyVariables,
@@ -128,7 +133,7 @@ function madeMessage(
 /** An audit annotation that cannot be evaluated is a failure, even if auditing is disabled. */
 function annotationFailures(
   { annotations, variables }: CompiledPolicy,
-  facts: Facts,
+  facts: CelVariables,
   annotate?: (key: string, value: string) => void,
 ): readonly string[] {
   if (annotations.length === 0) return [];

@@ -4,20 +4,24 @@
  * that it depends on. Unused reservations are released.
  */
 import { AlreadyExistsError } from '../../schemas/errors.js';
-import { type Holding, isForGood, reservationOf } from '../../schemas/kinds/networking/service-holdings.js';
+import {
+  type AllocatedItem,
+  isPermanentReservation,
+  reservationOf,
+} from '../../schemas/kinds/networking/service-allocations.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 
-export interface ReservationParts {
+export interface ReservationDependencies {
   readonly caches: ResourceCaches;
   readonly random: Random;
   /** A client with the control plane's identity. */
   readonly client: ResourceClient;
 }
 
-export interface Reservation extends Holding {
+export interface Reservation extends AllocatedItem {
   readonly uid: string;
 }
 
@@ -25,7 +29,7 @@ export class Reservations {
   readonly #taken: Reservation[] = [];
 
   constructor(
-    private readonly parts: ReservationParts,
+    private readonly parts: ReservationDependencies,
     private readonly owner: KubeObject['metadata'],
     readonly isDryRun: boolean,
   ) {}
@@ -34,12 +38,12 @@ export class Reservations {
     return this.#taken.map(({ uid }) => uid);
   }
 
-  has({ type, name }: Holding): boolean {
+  has({ type, name }: AllocatedItem): boolean {
     return this.#taken.some((taken) => taken.type === type && taken.name === name);
   }
 
   /** Returns false if it is already taken. A dry run only checks. Throws StatusError. */
-  async take(holding: Holding): Promise<boolean> {
+  async take(holding: AllocatedItem): Promise<boolean> {
     const { caches, client, random } = this.parts;
     const reservation = { ...holding, uid: random.uuid() };
     if (this.isDryRun) {
@@ -55,22 +59,22 @@ export class Reservations {
     } catch (error) {
       if (!(error instanceof AlreadyExistsError)) throw error;
       this.#taken.splice(this.#taken.indexOf(reservation), 1);
-      return isForGood(holding, this.owner) && (await this.#isOurs(holding));
+      return isPermanentReservation(holding, this.owner) && (await this.#isOurs(holding));
     }
   }
 
-  async #isOurs({ type, name }: Holding): Promise<boolean> {
+  async #isOurs({ type, name }: AllocatedItem): Promise<boolean> {
     const found = await this.parts.client.read(type, name);
     const parent = found?.object['spec']?.parentRef as { namespace?: string; name?: string } | undefined;
     return parent?.namespace === this.owner.namespace && parent?.name === this.owner.name;
   }
 
   /** Releases all reservations except `kept`. Call only if the write's outcome is known. */
-  async giveBack(kept: readonly Holding[] = []): Promise<void> {
+  async giveBack(kept: readonly AllocatedItem[] = []): Promise<void> {
     if (this.isDryRun) return;
-    const isKept = ({ type, name }: Holding) => kept.some((held) => held.type === type && held.name === name);
-    const unused = this.#taken.filter((taken) => !isKept(taken) && !isForGood(taken, this.owner));
-    await giveBack(this.parts.client, unused);
+    const isKept = ({ type, name }: AllocatedItem) => kept.some((held) => held.type === type && held.name === name);
+    const unused = this.#taken.filter((taken) => !isKept(taken) && !isPermanentReservation(taken, this.owner));
+    await releaseReservations(this.parts.client, unused);
   }
 }
 
@@ -81,7 +85,7 @@ const GIVE_BACK_MS = 5_000;
  * The UID precondition protects other Services' reservations. A controller cleans up any that cannot be released now.
  * Never throws.
  */
-export async function giveBack(client: ResourceClient, reservations: readonly Reservation[]): Promise<void> {
+export async function releaseReservations(client: ResourceClient, reservations: readonly Reservation[]): Promise<void> {
   await Promise.allSettled(
     reservations.map(({ type, name, uid }) =>
       client.delete(type, name, { preconditions: { uid } }, { budgetMs: GIVE_BACK_MS }),

@@ -1,7 +1,7 @@
 /** Builds the AdmissionReview for a webhook. admission.k8s.io/v1 and v1beta1 have the same fields. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import { requestFacts } from '../matching/request-facts.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import { requestVariable } from '../matching/request-variable.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 
 const REVIEW_VERSIONS: readonly string[] = ['v1', 'v1beta1'];
 
@@ -15,6 +15,6 @@ export function reviewOf(request: AdmissionRequest, version: KindDefinition, uid
   return {
     kind: 'AdmissionReview',
     apiVersion: `admission.k8s.io/${reviewVersion}`,
-    request: { uid, options: null, ...requestFacts(request, version), object, oldObject },
+    request: { uid, options: null, ...requestVariable(request, version), object, oldObject },
   };
 }

@@ -3,15 +3,15 @@ import { findManagedFieldsError } from '../../schemas/apply/managed-fields.js';
 import { InternalError } from '../../schemas/errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import { configurationOf, type Invocation } from './admission-webhook.js';
-import { patchedObject } from './patched-object.js';
+import { applyWebhookPatch } from './webhook-patch.js';
 import type { WebhookCaller } from './webhook-caller.js';
 
 /**
  * Returns undefined if nothing changed. Throws a StatusError if the webhook denies the write or its patch is invalid.
  */
-export async function changedBy(
+export async function callMutatingWebhook(
   invocation: Invocation,
   request: AdmissionRequest,
   caller: WebhookCaller,
@@ -26,9 +26,9 @@ export async function changedBy(
     const why = 'attempted to modify the object, which is not supported for this operation';
     throw new InternalError(`admission webhook ${name} ${why}`);
   }
-  tellOfPatch(invocation, request, turn, patch);
-  const patched = withSoundManagers(
-    patchedObject(shown.object, patch, version, request.subresource),
+  annotatePatch(invocation, request, turn, patch);
+  const patched = withValidManagers(
+    applyWebhookPatch(shown.object, patch, version, request.subresource),
     shown.object,
     request,
   );
@@ -39,7 +39,7 @@ const BROKEN_MANAGERS =
   '.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests';
 
 /** Restores managedFields, with a warning, if the webhook made them invalid. */
-function withSoundManagers(patched: KubeObject, before: KubeObject, { warnings }: AdmissionRequest): KubeObject {
+function withValidManagers(patched: KubeObject, before: KubeObject, { warnings }: AdmissionRequest): KubeObject {
   const { managedFields, ...metadata } = patched.metadata;
   const former = before.metadata['managedFields'];
   const flaw =
@@ -52,7 +52,7 @@ function withSoundManagers(patched: KubeObject, before: KubeObject, { warnings }
 }
 
 /** Audits the patch only at level Request or above, because it may contain data from the object. */
-function tellOfPatch(invocation: Invocation, { originator }: AdmissionRequest, turn: string, patch: unknown): void {
+function annotatePatch(invocation: Invocation, { originator }: AdmissionRequest, turn: string, patch: unknown): void {
   if (!originator.annotate) return;
   const value = {
     configuration: configurationOf(invocation),

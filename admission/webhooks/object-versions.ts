@@ -6,13 +6,13 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
-import { webhookConversion, type WebhookParts } from '../../runtime/webhooks/webhook-conversion.js';
-import { shownIn } from '../matching/shown-in.js';
-import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import { webhookConversion, type WebhookDependencies } from '../../runtime/webhooks/webhook-conversion.js';
+import { convertToVersion } from '../matching/convert-to-version.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import { hasOwnKind } from '../matching/write-names.js';
 
 export class ObjectVersions {
-  constructor(private readonly parts: WebhookParts & { readonly kinds: KindCatalog }) {}
+  constructor(private readonly parts: WebhookDependencies & { readonly kinds: KindCatalog }) {}
 
   /** Rejects with a StatusError if conversion fails. */
   async shown(version: KindDefinition, request: AdmissionRequest): Promise<AdmissionRequest> {
@@ -39,7 +39,7 @@ export class ObjectVersions {
     const { definition, subresource } = write;
     const type = this.parts.kinds.customType(definition.type)?.definition;
     if (type?.spec.conversion?.strategy !== 'Webhook' || hasOwnKind(definition, subresource))
-      return shownIn(version, object, write);
+      return convertToVersion(version, object, write);
     const [converted] = await webhookConversion(type, this.parts)([object], apiVersionOf(version));
     return converted!;
   }

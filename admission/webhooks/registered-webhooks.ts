@@ -1,36 +1,36 @@
 /** The mutating or the validating webhooks, in call order, which is by configuration name. */
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { KnownObjects } from '../../runtime/writes/known-objects.js';
-import { type Followed, followedObjects } from '../followed.js';
-import { isBeyondRules, ruledVersion } from '../matching/ruled-version.js';
-import { isSelected } from '../matching/selected.js';
-import type { AdmissionRequest, WriteKind } from '../../runtime/writes/plug-in.js';
-import type { Rights } from '../permissions/process-rights.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import { type DerivedValue, watchObjects } from '../derived-value.js';
+import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
+import { matchesSelectors } from '../matching/match-selectors.js';
+import type { AdmissionRequest, WriteKind } from '../../runtime/writes/admission-plugin.js';
+import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 import type { Invocation, WebhookConfiguration } from './admission-webhook.js';
 
-export interface RegistryParts {
+export interface WebhookRegistryDependencies {
   readonly caches: ResourceCaches;
-  readonly known: KnownObjects;
+  readonly known: ObjectLookup;
   readonly kinds: KindCatalog;
-  readonly rights: Rights;
+  readonly rights: AdmissionAuthorizer;
 }
 
 export class RegisteredWebhooks {
-  readonly #configurations: Followed<readonly WebhookConfiguration[]>;
+  readonly #configurations: DerivedValue<readonly WebhookConfiguration[]>;
 
   constructor(
-    private readonly parts: RegistryParts,
+    private readonly parts: WebhookRegistryDependencies,
     type: string,
   ) {
-    this.#configurations = followedObjects(parts.caches, type);
+    this.#configurations = watchObjects(parts.caches, type);
   }
 
   /** Whether any webhook may match such a write. True while the configurations are loading. */
   mayMean(write: WriteKind): boolean {
-    if (isBeyondRules(write.definition, this.#versionsOf(write))) return false;
+    if (isExemptFromRules(write.definition, this.#versionsOf(write))) return false;
     const { known } = this.#configurations;
-    return !known || this.#ruled(known, write).length > 0;
+    return !known || this.#matchRules(known, write).length > 0;
   }
 
   /** Calls `listener` whenever the result of `mayMean` may have changed. */
@@ -42,7 +42,7 @@ export class RegisteredWebhooks {
   /** Returns the webhooks whose rules match. `selects` checks their selectors and conditions. */
   async ruling(write: WriteKind): Promise<readonly Invocation[]> {
     const { known } = this.#configurations;
-    return this.#ruled(known ?? (await this.#configurations.load()), write);
+    return this.#matchRules(known ?? (await this.#configurations.load()), write);
   }
 
   /**
@@ -51,18 +51,18 @@ export class RegisteredWebhooks {
    */
   async selects(invocation: Invocation, request: AdmissionRequest): Promise<boolean> {
     const { webhook } = invocation;
-    if (!(await isSelected(webhook, request, this.parts.known))) return false;
+    if (!(await matchesSelectors(webhook, request, this.parts.known))) return false;
     if (!webhook.matchConditions?.length) return true;
     // Loaded lazily, because most webhooks have no conditions and CEL is a lot of code.
-    const { wants } = await import('./wants.js');
-    return wants(invocation, request, this.parts);
+    const { matchesWebhookConditions } = await import('./webhook-conditions.js');
+    return matchesWebhookConditions(invocation, request, this.parts);
   }
 
-  #ruled(configurations: readonly WebhookConfiguration[], write: WriteKind): readonly Invocation[] {
+  #matchRules(configurations: readonly WebhookConfiguration[], write: WriteKind): readonly Invocation[] {
     const versions = this.#versionsOf(write);
     return configurations.flatMap(({ metadata, webhooks = [] }) =>
       webhooks.flatMap((webhook) => {
-        const version = ruledVersion(webhook, write, versions);
+        const version = findMatchingVersion(webhook, write, versions);
         return version ? [{ webhook, version, id: `${metadata.name}/${webhook.name}` }] : [];
       }),
     );

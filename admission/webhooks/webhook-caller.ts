@@ -7,13 +7,13 @@ import type { Random } from '../../runtime/process/random.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { PostJson } from '../../runtime/webhooks/post-json.js';
 import { type WebhookClientConfig, webhookTarget } from '../../runtime/webhooks/webhook-target.js';
-import type { AdmissionRequest, WriteOptions } from '../../runtime/writes/plug-in.js';
+import type { AdmissionRequest, WriteOptions } from '../../runtime/writes/admission-plugin.js';
 import { reviewOf, reviewVersionOf } from './admission-review.js';
 import type { AdmissionWebhook, Invocation } from './admission-webhook.js';
 import { ObjectVersions } from './object-versions.js';
-import { answerIn, type ReviewAnswer } from './review-answer.js';
+import { parseReviewResponse, type ReviewResponse } from './review-response.js';
 
-export interface CallerParts {
+export interface WebhookCallerDependencies {
   readonly caches: ResourceCaches;
   readonly kinds: KindCatalog;
   readonly clock: Clock;
@@ -28,11 +28,11 @@ export class WebhookCaller {
    * The deadline for all webhooks of a write. Keyed by its options, which are the same object in all stages and
    * attempts.
    */
-  readonly #ends = new WeakMap<WriteOptions, number>();
+  readonly #deadlines = new WeakMap<WriteOptions, number>();
 
   readonly versions: ObjectVersions;
 
-  constructor(private readonly parts: CallerParts) {
+  constructor(private readonly parts: WebhookCallerDependencies) {
     this.versions = new ObjectVersions(parts);
   }
 
@@ -47,38 +47,38 @@ export class WebhookCaller {
     const { name, sideEffects, failurePolicy } = webhook;
     if (request.dryRun && !HARMLESS.includes(sideEffects))
       throw new BadRequestError(`admission webhook ${JSON.stringify(name)} does not support dry run`);
-    if (this.#leftMs(request) <= 0) throw late();
+    if (this.#leftMs(request) <= 0) throw timeoutError();
     try {
-      const answer = await this.#ask(invocation, request, mayChange);
+      const answer = await this.#review(invocation, request, mayChange);
       // A loop, because there may be too many warnings to spread as arguments.
       for (const warning of answer.warnings) request.warnings.push(warning);
       this.#annotate(name, answer, request);
-      if (!answer.isAllowed) throw refusal(name, answer.result);
+      if (!answer.isAllowed) throw denial(name, answer.result);
       return answer.patch;
     } catch (error) {
       if (error instanceof StatusError) throw error;
       if (failurePolicy !== 'Ignore')
         throw new InternalError(`failed calling webhook ${JSON.stringify(name)}: ${(error as Error).message}`);
-      if (this.#leftMs(request) <= 0) throw late();
+      if (this.#leftMs(request) <= 0) throw timeoutError();
       const kind = mayChange ? 'mutation' : 'validating';
       request.originator.annotate?.(`failed-open.${kind}.webhook.admission.k8s.io/${turn}`, name);
       return undefined;
     }
   }
 
-  #annotate(name: string, { annotations }: ReviewAnswer, { originator: { annotate } }: AdmissionRequest): void {
+  #annotate(name: string, { annotations }: ReviewResponse, { originator: { annotate } }: AdmissionRequest): void {
     if (!annotate) return;
     for (const [key, value] of Object.entries(annotations)) annotate(`${name}/${key}`, String(value));
   }
 
   #leftMs({ options }: AdmissionRequest): number {
     const now = this.parts.clock.monotonic();
-    const endMs = this.#ends.get(options) ?? now + limits.requestMs;
-    this.#ends.set(options, endMs);
+    const endMs = this.#deadlines.get(options) ?? now + limits.requestMs;
+    this.#deadlines.set(options, endMs);
     return endMs - now;
   }
 
-  async #ask(invocation: Invocation, request: AdmissionRequest, mayChange: boolean): Promise<ReviewAnswer> {
+  async #review(invocation: Invocation, request: AdmissionRequest, mayChange: boolean): Promise<ReviewResponse> {
     const { webhook, version } = invocation;
     const { admissionReviewVersions, timeoutSeconds, clientConfig } = webhook;
     const reviewVersion = reviewVersionOf(admissionReviewVersions);
@@ -89,7 +89,7 @@ export class WebhookCaller {
     const told = await this.#post(clientConfig, review, timeoutMs).catch((error: Error) => {
       throw new Error(`failed to call webhook: ${error.message}`);
     });
-    return answerIn(told, { uid, apiVersion: review.apiVersion, mayChange });
+    return parseReviewResponse(told, { uid, apiVersion: review.apiVersion, mayChange });
   }
 
   async #post(config: AdmissionWebhook['clientConfig'], review: unknown, timeoutMs: number): Promise<unknown> {
@@ -98,9 +98,9 @@ export class WebhookCaller {
   }
 }
 
-const late = () => new TimeoutError('Timeout: request did not complete within requested timeout');
+const timeoutError = () => new TimeoutError('Timeout: request did not complete within requested timeout');
 
-function refusal(name: string, { code, reason, message, details }: ReviewAnswer['result']): StatusError {
+function denial(name: string, { code, reason, message, details }: ReviewResponse['result']): StatusError {
   const why = message || reason;
   const by = `admission webhook ${JSON.stringify(name)} denied the request`;
   return new StatusError(code, reason, why ? `${by}: ${why}` : `${by} without explanation`, details);

@@ -3,7 +3,7 @@
  * (`ManyServices`).
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { HeardFeed } from '../../node-agent/feeds/heard-feed.js';
+import { SubscribedFeed } from '../../node-agent/feeds/subscribed-feed.js';
 import { FeedRecords } from '../../node-agent/dns/feed-records.js';
 import { programPath } from '../../node-agent/network/machine-program.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';
@@ -65,10 +65,14 @@ const memoryMb = (): number => {
   return memoryOf(process.pid).pssMb;
 };
 
-const [services, ends, zones] = [new HeardFeed(serviceFeed), new HeardFeed(endpointSliceFeed), new HeardFeed(zoneFeed)];
-const namespaces = new HeardFeed(namespaceFeed);
+const [services, ends, zones] = [
+  new SubscribedFeed(serviceFeed),
+  new SubscribedFeed(endpointSliceFeed),
+  new SubscribedFeed(zoneFeed),
+];
+const namespaces = new SubscribedFeed(namespaceFeed);
 const records = new FeedRecords({ services, ends, namespaces }, () => Date.now());
-const heard: readonly HeardFeed<unknown>[] = [services, ends, zones];
+const heard: readonly SubscribedFeed<unknown>[] = [services, ends, zones];
 const noticed = new Noticed();
 const clock = new SystemClock();
 const rules = new NftServiceRules(
@@ -84,7 +88,7 @@ const rules = new NftServiceRules(
   silentLogger,
 );
 const follower = new ServiceFollower({
-  feeds: { hear: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed === feed) as HeardFeed<Item> },
+  feeds: { hear: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed === feed) as SubscribedFeed<Item> },
   rules: noticed.of(rules),
   place: { node: 'a', addresses: ['192.0.2.1'] },
   ports: new MachinePorts({ addresses: [], listening: async () => new Set(), onTaken() {} }),

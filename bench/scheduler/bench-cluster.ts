@@ -9,7 +9,7 @@ import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { actorTypes } from '../../server/wiring/cluster-actors.js';
-import type { AskingClient } from '../../runtime/writes/asking-client.js';
+import type { ActorResourceClient } from '../../runtime/writes/actor-resource-client.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -57,7 +57,7 @@ export class BenchCluster {
     return new BenchCluster(ports, store, controlPlane, container.resolve(ApiServerFactory), bindings, folder);
   }
 
-  get client(): AskingClient {
+  get client(): ActorResourceClient {
     return this.controlPlane.clientFor('bench');
   }
 

@@ -1,5 +1,5 @@
 /** What goes on while pods are measured: more pods, nodes that come and go, pods that are deleted. */
-import type { AskingClient } from '../../runtime/writes/asking-client.js';
+import type { ActorResourceClient } from '../../runtime/writes/actor-resource-client.js';
 import { nodeOf, podOf, serviceOf } from './templates.js';
 import type { Step } from './workloads.js';
 
@@ -12,7 +12,7 @@ export class Churn {
 
   /** `deletable`: keys of pods, for a step that deletes. */
   constructor(
-    private readonly client: AskingClient,
+    private readonly client: ActorResourceClient,
     private readonly step: Exclude<Step, { kind: 'pods' }>,
     private readonly deletable: string[],
   ) {

@@ -9,7 +9,7 @@ import type { PoolManager } from '../../actors/scheduler/auction/pool-manager.js
 import { type Pool, Pools } from '../../actors/scheduler/auction/pools.js';
 import { digestOf } from '../../actors/scheduler/bidding/digest.js';
 import { Ledger } from '../../actors/scheduler/bidding/ledger.js';
-import { place } from '../../actors/scheduler/bidding/place.js';
+import { findOffers } from '../../actors/scheduler/bidding/find-offers.js';
 import { type NodeFacts, nodeFacts } from '../../actors/scheduler/facts/node-facts.js';
 import { type BoundPod, type UnboundPod, unboundPodsView } from '../../actors/scheduler/facts/scheduling-views.js';
 import { compiledDefault } from '../../actors/scheduler/profiles/compiled-profile.js';
@@ -105,7 +105,7 @@ class Hall {
 
   #bid(pool: Pool, { request, count, rules }: CallForBids) {
     const ledger = this.#ledgers.get(pool)!;
-    const placed = place(ledger, { request, count, rules, profile: compiledDefault }, random);
+    const placed = findOffers(ledger, { request, count, rules, profile: compiledDefault }, random);
     return { kind: 'bid', digest: digestOf(ledger), ...placed };
   }
 

@@ -104,7 +104,7 @@ export class Requester {
     for (const [number, isRefusal, value] of records) {
       const request = this.#sent.get(number);
       if (!request) continue;
-      const reply: GatherReply = isRefusal ? refusal(decodeError(value)) : { kind: 'answer', answer: value };
+      const reply: GatherReply = isRefusal ? rejection(decodeError(value)) : { kind: 'answer', answer: value };
       if (!isRedirectable(reply)) this.#homes.record(request.subject, home);
       this.#deliver(request, reply);
     }
@@ -119,7 +119,7 @@ export class Requester {
     const [first = 0, count = 0] = token.split('-').map(Number);
     for (let number = first; number < first + Math.min(count, natsLimits.batchMax); number++) {
       const request = this.#sent.get(number);
-      if (request) this.#deliver(request, refusal(new NoResponderError(`no responder for ${request.subject}`)));
+      if (request) this.#deliver(request, rejection(new NoResponderError(`no responder for ${request.subject}`)));
     }
   }
 
@@ -149,7 +149,7 @@ export class Requester {
     };
     request.timer = clock.after(waitMs, () => {
       this.#homes.delete(subject);
-      this.#deliver(request, refusal(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`)));
+      this.#deliver(request, rejection(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`)));
     });
     this.#pendingCount++;
     this.#batches.add(home ?? subject, request);
@@ -211,7 +211,7 @@ export class Requester {
   }
 
   #fail(requests: Iterable<PendingRequest>, error: Error): void {
-    for (const request of requests) this.#deliver(request, refusal(error));
+    for (const request of requests) this.#deliver(request, rejection(error));
   }
 
   /** Fails all sent requests with AnswerLostError. They may have been executed, so callers retry with the same id. */
@@ -233,4 +233,4 @@ function isRedirectable(reply: GatherReply): boolean {
   );
 }
 
-const refusal = (error: Error): GatherReply => ({ kind: 'refusal', error });
+const rejection = (error: Error): GatherReply => ({ kind: 'refusal', error });

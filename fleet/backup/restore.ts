@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { flushTreeSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
-import { makeFolder } from '../../runtime/process/make-folder.js';
+import { makeFolder } from '../../runtime/process/make-directory.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';

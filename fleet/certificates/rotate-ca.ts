@@ -3,8 +3,8 @@
  * in the store, which hosts and gateways poll.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { datedCertificate, lifetimesOf } from '../../gateway/access/dated-certificate.js';
-import type { KeptAuthority } from '../../gateway/access/kept-authority.js';
+import { issueCertificate, lifetimesOf } from '../../gateway/access/certificate-lifetime.js';
+import type { StoredCa } from '../../gateway/access/stored-ca.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
@@ -45,7 +45,7 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
   const after = await withRecords(access, options, ports, async (store) => {
     const bytes = await store.getRecord(CA_RECORD);
     if (!bytes) throw new Error(`cluster ${access.cluster} has no CA yet: start a host first`);
-    const kept: KeptAuthority = JSON.parse(Buffer.from(bytes).toString());
+    const kept: StoredCa = JSON.parse(Buffer.from(bytes).toString());
     if (step === undefined) return kept;
     if (step !== nextRotationStep(kept))
       throw new Error(
@@ -53,7 +53,7 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
       );
     const days = lifetimesOf(access.fleet?.certificateYears).authority;
     const changed = applyRotationStep(kept, () =>
-      datedCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports),
+      issueCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports),
     );
     await store.putRecord(CA_RECORD, Buffer.from(JSON.stringify(changed)));
     await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(propagationMs));

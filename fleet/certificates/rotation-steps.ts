@@ -1,15 +1,15 @@
 /** The three steps of a CA key rotation, and the instructions for the operator between them. Pure. */
 import type { CertificateAndKey } from '../../gateway/access/certificate.js';
-import { firstPemOf, type KeptAuthority } from '../../gateway/access/kept-authority.js';
+import { firstPemOf, type StoredCa } from '../../gateway/access/stored-ca.js';
 import { commandLine } from '../../server/process/command-line.js';
 
 export type RotationStep = 'begin' | 'switch' | 'finish';
 
-export const nextRotationStep = ({ next, formerPem }: KeptAuthority): RotationStep =>
+export const nextRotationStep = ({ next, formerPem }: StoredCa): RotationStep =>
   next ? 'switch' : formerPem === undefined ? 'begin' : 'finish';
 
 /** Returns the CA record after the next step. */
-export function applyRotationStep(kept: KeptAuthority, make: () => CertificateAndKey): KeptAuthority {
+export function applyRotationStep(kept: StoredCa, make: () => CertificateAndKey): StoredCa {
   const { certificatePem, keyPem, next } = kept;
   const firstPem = firstPemOf(kept);
   if (next) return { ...next, formerPem: certificatePem, firstPem };
@@ -19,7 +19,7 @@ export function applyRotationStep(kept: KeptAuthority, make: () => CertificateAn
 const commandFor = (step: RotationStep): string => `\`${commandLine('certs', ['rotate-ca', step])}\``;
 
 /** Describes the current phase and the next step. */
-export function rotationStatus(kept: KeptAuthority): string {
+export function rotationStatus(kept: StoredCa): string {
   return {
     begin: `The API has one CA. Run ${commandFor('begin')} to add a second CA with a new key.`,
     switch: `The API trusts two CAs. The new CA signs client certificates; server certificates are still signed by the old one.\nCopy admin.kubeconfig again, issue new kubeconfigs to users (\`${commandLine('user', ['add', 'NAME', '--renew'])}\`), and restart pods that read ca.crt only once.\nThen run ${commandFor('switch')}. After that, clients that trust only the old CA cannot connect.`,

@@ -1,7 +1,7 @@
 /** Rewrites objects when their cluster is migrated to a fleet. Almost all are copied unchanged. Pure. */
 import path from 'node:path';
 import type { Rewrite } from '../../runtime/snapshots/copy-store.js';
-import { folderOfVolume } from '../../schemas/kinds/storage/folder-volumes.js';
+import { directoryOfVolume } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { KubeObject, PersistentVolume } from '../../schemas/meta/object.js';
 
 export interface MigrationTarget {
@@ -24,7 +24,7 @@ export const createMigrationRewrite =
     if (type !== 'persistentvolumes') return bytes;
     const volume: PersistentVolume = parsed();
     const name = path.basename(volume.spec.local?.path ?? '');
-    if (!folderOfVolume(volume) || !volumes.has(name)) return bytes;
+    if (!directoryOfVolume(volume) || !volumes.has(name)) return bytes;
     const local = { ...volume.spec.local, path: path.join(volumesFolder, name) };
     return Buffer.from(JSON.stringify({ ...volume, spec: { ...volume.spec, local } }));
   };

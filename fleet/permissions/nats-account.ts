@@ -3,7 +3,7 @@
  * no secrets.
  */
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
-import { type BusRights, rightsOf } from '../../bus/rights.js';
+import { type BusPermissions, getBusPermissions } from '../../bus/permissions.js';
 import { type Member, memberId, type Members } from './members.js';
 
 /**
@@ -21,21 +21,21 @@ export function natsAccount(
   return `${JSON.stringify(cluster)}: {\n  users: [\n${users.join('')}  ]\n}\n`;
 }
 
-function memberPermissions(cluster: string, member: Member, allowChaos: boolean): BusRights {
+function memberPermissions(cluster: string, member: Member, allowChaos: boolean): BusPermissions {
   const { role, name, simulated = 0 } = member;
   const identities: BusIdentity[] = [
     { role, name },
     ...Array.from({ length: simulated }, (_, i) => ({ role, name: `${name}-${i + 1}` })),
   ];
-  return identities.map((identity) => rightsOf(cluster, identity, { allowChaos })).reduce(mergePermissions);
+  return identities.map((identity) => getBusPermissions(cluster, identity, { allowChaos })).reduce(mergePermissions);
 }
 
-const mergePermissions = (one: BusRights, other: BusRights): BusRights => ({
+const mergePermissions = (one: BusPermissions, other: BusPermissions): BusPermissions => ({
   publish: { allow: [...new Set([...one.publish.allow, ...other.publish.allow])] },
   subscribe: { allow: [...new Set([...one.subscribe.allow, ...other.subscribe.allow])] },
 });
 
-function user(id: string, publicKey: string, { publish, subscribe }: BusRights): string {
+function user(id: string, publicKey: string, { publish, subscribe }: BusPermissions): string {
   return `    # ${id}
     { nkey: ${publicKey}, permissions: {
       publish: ${subjects(publish)}
@@ -44,5 +44,5 @@ function user(id: string, publicKey: string, { publish, subscribe }: BusRights):
 `;
 }
 
-const subjects = ({ allow, deny }: BusRights['publish']): string =>
+const subjects = ({ allow, deny }: BusPermissions['publish']): string =>
   `{ allow: ${JSON.stringify(allow)}${deny?.length ? `, deny: ${JSON.stringify(deny)}` : ''} }`;

@@ -1,6 +1,6 @@
 /** Generates the lines of Redis' ACL file. It contains only hashes of random passwords, which cannot be guessed. */
 import { createHash } from 'node:crypto';
-import { type StoreRole, storeRights } from '../../runtime/snapshots/redis/redis-rights.js';
+import { type StoreRole, storeAclRules } from '../../runtime/snapshots/redis/redis-acl.js';
 
 /** `prod.host.host-1`: the user in `--store redis://prod.host.host-1@…`. */
 const storeUser = (cluster: string, id: string): string => `${cluster}.${id}`;
@@ -11,7 +11,7 @@ export function storeUserLine(cluster: string, id: string, role: StoreRole, pass
 
 /** The same line for a caller that has only the password's SHA-256, in hex. */
 export const hashedUserLine = (cluster: string, id: string, role: StoreRole, hash: string): string =>
-  lineOf(storeUser(cluster, id), hash, storeRights(cluster, role));
+  lineOf(storeUser(cluster, id), hash, storeAclRules(cluster, role));
 
 /**
  * The users that belong to the server rather than to a cluster: the disabled `default` user, an admin and the replicas.

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { newUserKey, type UserKey, userKeyOf } from '../../bus/user-keys.js';
+import { newUserKey, type UserKey, parseUserSeed } from '../../bus/user-keys.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-folder.js';
+import { makeFolder } from '../../runtime/process/make-directory.js';
 import { PermissionsError } from './members.js';
 
 /** Creates a directory with mode 0700 for secrets. */
@@ -22,7 +22,7 @@ export function ensurePassword(file: string): string {
 export function ensureUserKey(file: string): UserKey {
   const seed = ensureSecret(file, () => newUserKey().seed);
   try {
-    return userKeyOf(seed);
+    return parseUserSeed(seed);
   } catch {
     throw new PermissionsError(`${file} does not contain a NATS user seed (SU…): delete it to generate a new one`);
   }

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
+import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import { upstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
@@ -92,7 +92,7 @@ function checkNode(options: NodeOptions): void {
   if (config !== undefined || programs !== undefined) readCredentialProviders(config, programs);
   if (options.dnsUpstream !== undefined) upstreamChoice(options.dnsUpstream);
   if (options.systemReserved !== undefined) parseSystemReserved(options.systemReserved);
-  if (options.evictionHard !== undefined) thresholdsIn(options.evictionHard);
+  if (options.evictionHard !== undefined) parseThresholds(options.evictionHard);
   if (options.shutdownGracePeriod !== undefined) durationMs(options.shutdownGracePeriod);
   checkLabels(options.nodeLabels ?? {});
 }

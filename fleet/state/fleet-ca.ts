@@ -6,13 +6,13 @@
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import {
-  datedCertificate,
+  issueCertificate,
   isValidAt,
   type Lifetimes,
   lifetimesOf,
   needsRenewal,
   validityOf,
-} from '../../gateway/access/dated-certificate.js';
+} from '../../gateway/access/certificate-lifetime.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
@@ -46,7 +46,7 @@ export function ensureFleetCertificates(folder: FleetDirectory, fleet: Fleet, po
     if (isUsable) return isNewCa;
   }
   const request = { commonName: fleet.machine, ...names, use: 'peer', previousPem } as const;
-  const made = datedCertificate(request, days.leaf, ports, issuer);
+  const made = issueCertificate(request, days.leaf, ports, issuer);
   folder.writeSecret('key', made.keyPem);
   folder.writeSecret('certificate', made.certificatePem);
   return true;
@@ -64,7 +64,7 @@ function ensureCa(folder: FleetDirectory, days: Lifetimes, ports: Ports): boolea
   if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'ca', days, ports.clock.now())) return false;
   const keyPem = previousPem === undefined ? undefined : folder.secret('caKey');
   const request = { commonName: 'troupe-fleet-ca', use: 'ca', keyPem, previousPem } as const;
-  const made = datedCertificate(request, days.authority, ports);
+  const made = issueCertificate(request, days.authority, ports);
   folder.writeSecret('caKey', made.keyPem);
   folder.writeSecret('ca', made.certificatePem);
   return true;

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-folder.js';
+import { makeFolder } from '../../runtime/process/make-directory.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, parseFleetFile, localControlPlaneNode, fleetSecretFiles } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';

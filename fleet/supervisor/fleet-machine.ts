@@ -7,7 +7,7 @@ import path from 'node:path';
 import { MARK_KEY } from '../failover/redis-state.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
-import { eachDay } from '../../runtime/process/each-day.js';
+import { runDaily } from '../../runtime/process/run-daily.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import {
   type Fleet,
@@ -75,7 +75,7 @@ export class FleetMachine {
     const settings = new SettingsFollower(folder, life, () => this.#reconcile());
     await settings.start();
     await this.#reconcile();
-    life.cleanups.push(eachDay(life.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
+    life.cleanups.push(runDaily(life.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
     if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = life;

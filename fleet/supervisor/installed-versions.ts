@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-folder.js';
+import { makeFolder } from '../../runtime/process/make-directory.js';
 import { type Release, release, DEFAULT_FORMAT } from '../../schemas/release.js';
 import { settingCatalog } from '../settings/setting-flags.js';
 

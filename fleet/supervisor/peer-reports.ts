@@ -1,5 +1,5 @@
 /** Evaluates what control-plane nodes report about the cluster, and updates this machine's configuration from it. */
-import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
+import { isValidAt, validityOf } from '../../gateway/access/certificate-lifetime.js';
 import {
   type ControlPlaneNode,
   type Fleet,

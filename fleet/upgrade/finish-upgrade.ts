@@ -2,7 +2,7 @@
  * `troupe upgrade status` lists the versions in a cluster. `troupe upgrade finish` switches to the new storage format,
  * after which older versions cannot run.
  */
-import type { StoreUser } from '../../runtime/snapshots/redis/connection-names.js';
+import type { StoreClient } from '../../runtime/snapshots/redis/connection-names.js';
 import { release } from '../../schemas/release.js';
 import { type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
 
@@ -24,7 +24,7 @@ export async function finishUpgrade(options: StoreOptions): Promise<void> {
 /** `machines` lists all control-plane nodes, because one that is off could return with an old version. Pure. */
 export function findUpgradeBlocker(
   format: number,
-  users: readonly StoreUser[],
+  users: readonly StoreClient[],
   machines: readonly string[],
 ): string | undefined {
   const old = users.filter((user) => user.format < format).map(({ role, name }) => `${role} ${name}`);

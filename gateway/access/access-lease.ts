@@ -31,7 +31,7 @@ export class AccessLease {
   #sinceMs = Number.NEGATIVE_INFINITY;
   #renewal: Renewal | undefined;
   /** After a failed renewal, requests do not wait for another one until this time. */
-  #awayUntilMs = Number.NEGATIVE_INFINITY;
+  #unavailableUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly caches: Pick<ResourceCaches, 'loaded'>,
@@ -43,7 +43,7 @@ export class AccessLease {
     const nowMs = this.clock.monotonic();
     const ageMs = nowMs - this.#sinceMs;
     if (ageMs < LEASE_MS / 2) return undefined;
-    const isAway = nowMs < this.#awayUntilMs;
+    const isAway = nowMs < this.#unavailableUntilMs;
     const renewal = this.#renewalWithin(isAway ? PATIENCE_MS : LEASE_MS / 2, nowMs);
     return ageMs < LEASE_MS || isAway ? undefined : renewal.over;
   }
@@ -62,14 +62,14 @@ export class AccessLease {
   #renew(begunMs: number): Promise<void> {
     return new Promise((resolve) => {
       const giveUp = () => {
-        if (this.#sinceMs < begunMs) this.#awayUntilMs = this.clock.monotonic() + 2 * PATIENCE_MS;
+        if (this.#sinceMs < begunMs) this.#unavailableUntilMs = this.clock.monotonic() + 2 * PATIENCE_MS;
         resolve();
       };
       const patience = this.clock.after(PATIENCE_MS, giveUp);
       const confirmed = () => {
         patience.cancel();
         this.#sinceMs = Math.max(this.#sinceMs, begunMs);
-        this.#awayUntilMs = Number.NEGATIVE_INFINITY;
+        this.#unavailableUntilMs = Number.NEGATIVE_INFINITY;
         resolve();
       };
       Promise.all(TYPES.map(async (type) => this.caches.loaded(type)?.fresh())).then(confirmed, giveUp);

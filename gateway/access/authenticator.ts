@@ -21,13 +21,13 @@ export class Authenticator {
   /** Synchronous fast path: returns the user of a connection whose certificate was already authenticated. */
   known(request: ApiRequest): User | undefined {
     const { identity } = request;
-    return identity && this.#isGood(identity) ? this.#known.get(identity) : undefined;
+    return identity && this.#isValid(identity) ? this.#known.get(identity) : undefined;
   }
 
   /** Returns undefined for a request without credentials. Throws UnauthorizedError for invalid credentials. */
   async authenticate(request: ApiRequest): Promise<User | undefined> {
     const { identity } = request;
-    if (identity && this.#isGood(identity)) {
+    if (identity && this.#isValid(identity)) {
       const user = this.#known.get(identity) ?? authenticated(identity);
       this.#known.set(identity, user);
       return user;
@@ -39,7 +39,7 @@ export class Authenticator {
     return authenticated(user);
   }
 
-  #isGood(identity: User): boolean {
+  #isValid(identity: User): boolean {
     return this.validity?.isGood(identity) ?? true;
   }
 }

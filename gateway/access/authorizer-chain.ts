@@ -8,7 +8,7 @@ export class AuthorizerChain implements Authorizer {
   constructor(private readonly links: readonly Authorizer[]) {}
 
   authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision> {
-    return attributes.user.groups.includes('system:masters') ? MASTER : this.#askFrom(0, attributes, []);
+    return attributes.user.groups.includes('system:masters') ? MASTER : this.#authorizeFrom(0, attributes, []);
   }
 
   async rulesFor(user: User, namespace: string): Promise<AccessRules> {
@@ -23,7 +23,7 @@ export class AuthorizerChain implements Authorizer {
   }
 
   /** Stays synchronous until an authorizer returns a promise. */
-  #askFrom(
+  #authorizeFrom(
     first: number,
     attributes: AccessAttributes,
     before: readonly AccessDecision[],
@@ -32,12 +32,12 @@ export class AuthorizerChain implements Authorizer {
     for (let i = first; i < this.links.length; i++) {
       const answer = this.links[i]!.authorize(attributes);
       if (answer instanceof Promise)
-        return answer.then((late) => this.#isLast(late) ?? this.#askFrom(i + 1, attributes, [...soFar, late]));
+        return answer.then((late) => this.#isLast(late) ?? this.#authorizeFrom(i + 1, attributes, [...soFar, late]));
       const last = this.#isLast(answer);
       if (last) return last;
       soFar.push(answer);
     }
-    return refusal(soFar);
+    return denial(soFar);
   }
 
   #isLast(decision: AccessDecision): AccessDecision | undefined {
@@ -46,7 +46,7 @@ export class AuthorizerChain implements Authorizer {
 }
 
 /** Combines the reasons and errors of all authorizers into one denial. */
-function refusal(answers: readonly AccessDecision[]): AccessDecision {
+function denial(answers: readonly AccessDecision[]): AccessDecision {
   const reason = answers.flatMap((answer) => answer.reason || []).join('\n');
   const errors = answers.flatMap(({ error }) => error ?? []);
   if (errors.length === 0) return { allowed: false, reason };

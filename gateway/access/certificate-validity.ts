@@ -18,13 +18,13 @@ export class CertificateValidity {
   isGood({ name, groups, certificate }: User): boolean {
     if (!certificate) return true;
     if (this.clock.now() >= certificate.untilMs) return false;
-    this.#look();
+    this.#check();
     const refusedBeforeMs = this.#refusedBeforeMs.get(name);
     if (refusedBeforeMs === undefined || certificate.fromMs + BACKDATED_MS >= refusedBeforeMs) return true;
     return groups.includes('system:masters'); // A ConfigMap must not be able to lock out the cluster's administrator.
   }
 
-  #look(): void {
+  #check(): void {
     const cache = this.caches.loaded(USER_REGISTRY.type);
     if (!cache) return;
     const entry = cache.get(USER_REGISTRY.key);

@@ -84,7 +84,7 @@ function keyIdOf(publicKey: KeyObject): Buffer {
 }
 
 /** The content of a certificate, except for its issuer. The buffers are encoded DER elements. */
-export interface CertificateFacts {
+export interface CertificateContent {
   readonly subject: Buffer;
   readonly publicKey: KeyObject;
   readonly notBeforeMs: number;
@@ -105,7 +105,7 @@ interface Issuer {
   readonly privateKey: KeyObject;
 }
 
-function extensionsOf({ isCa, keyUses, purposes, names, publicKey }: CertificateFacts, issuer: Issuer): Buffer[] {
+function extensionsOf({ isCa, keyUses, purposes, names, publicKey }: CertificateContent, issuer: Issuer): Buffer[] {
   return [
     ...(keyUses ? [extension('2.5.29.15', true, keyUses)] : []),
     extension('2.5.29.19', true, isCa ? sequence(boolean(true)) : sequence()),
@@ -121,7 +121,7 @@ export const pem = (label: string, der: Uint8Array) =>
     .toString('base64')
     .replace(/.{64}(?=.)/g, '$&\n')}\n-----END ${label}-----\n`;
 
-function signedBy(issuer: Issuer, facts: CertificateFacts): string {
+function signedBy(issuer: Issuer, facts: CertificateContent): string {
   const body = sequence(
     tagged(0, true, integer(Buffer.from([2]))),
     integer(positive(facts.serial)),
@@ -142,7 +142,7 @@ function issuerOf({ certificatePem, keyPem }: CertificateAndKey): Issuer {
 }
 
 /** Issues a PEM certificate for a public key whose private key is held elsewhere. */
-export const signedCertificate = (facts: CertificateFacts, issuer: CertificateAndKey): string =>
+export const signCertificate = (facts: CertificateContent, issuer: CertificateAndKey): string =>
   signedBy(issuerOf(issuer), facts);
 
 /** Creates a certificate for `request.keyPem` or for a new key. It is self-signed if there is no issuer. */

@@ -12,20 +12,20 @@ import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { FRONT_PROXY_USER } from '../../schemas/kinds/core/extension-authentication.js';
 import type { CertificateAndKey, CertificateRequest } from './certificate.js';
 import {
-  datedCertificate,
+  issueCertificate,
   isValidAt,
   type Lifetimes,
   lifetimesOf,
   needsRenewal,
   validityOf,
-} from './dated-certificate.js';
-import { firstPemOf, type KeptAuthority, signerOfClients } from './kept-authority.js';
+} from './certificate-lifetime.js';
+import { firstPemOf, type StoredCa, clientSigner } from './stored-ca.js';
 
 /** The record methods of a SnapshotStore. */
 export type RecordStore = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'keepRecord'>;
 
 export interface ClusterCertificates {
-  readonly ca: KeptAuthority;
+  readonly ca: StoredCa;
   readonly server: CertificateAndKey;
   readonly admin: CertificateAndKey;
   /** The same certificates, with those replaced that are due for renewal. */
@@ -39,7 +39,7 @@ export interface ServerNames {
 
 const ADMIN = { commonName: 'kubernetes-admin', organizations: ['system:masters'], use: 'client' } as const;
 
-interface Keeping {
+interface StoredCertificateSpec {
   /** Which lifetime applies. */
   readonly kind: 'ca' | 'leaf';
   /** Receives the stored certificate, if there is one. */
@@ -75,7 +75,7 @@ export function serverNames(listen: string, serviceAddress: string | undefined):
 
 /** One per process. Call `ensure` before `issue`. */
 export class Certificates {
-  #ca: KeptAuthority | undefined;
+  #ca: StoredCa | undefined;
   readonly #days: Lifetimes;
 
   constructor(
@@ -89,29 +89,29 @@ export class Certificates {
 
   /** Returns the stored certificates, after replacing those that are missing, due for renewal or lack a name. */
   async ensure(names: ServerNames): Promise<ClusterCertificates> {
-    const ca = await this.#authority('ca', 'troupe-ca');
+    const ca = await this.#requireCa('ca', 'troupe-ca');
     this.#ca = ca;
     const { leaf } = this.#days;
-    const server = await this.#kept('server', {
+    const server = await this.#ensureStored('server', {
       kind: 'leaf',
       make: (kept) => this.#make({ commonName: 'troupe-apiserver', use: 'server', ...names }, leaf, ca, kept),
-      fits: (certificate) => isBy(certificate, ca) && covers(certificate, names),
+      fits: (certificate) => isIssuedBy(certificate, ca) && covers(certificate, names),
     });
-    const admin = await this.#kept('admin', {
+    const admin = await this.#ensureStored('admin', {
       kind: 'leaf',
-      make: (kept) => this.#make(ADMIN, leaf, signerOfClients(ca), kept),
-      fits: (certificate) => isBy(certificate, signerOfClients(ca)),
+      make: (kept) => this.#make(ADMIN, leaf, clientSigner(ca), kept),
+      fits: (certificate) => isIssuedBy(certificate, clientSigner(ca)),
     });
     return { ca, server, admin, renewed: () => this.ensure(names) };
   }
 
   /** The front proxy has a CA that signs nothing else, because any certificate from it can act as any user. */
   async frontProxy(): Promise<FrontProxyCertificates> {
-    const ca = await this.#authority('front-proxy-ca', 'front-proxy-ca');
-    const client = await this.#kept('front-proxy-client', {
+    const ca = await this.#requireCa('front-proxy-ca', 'front-proxy-ca');
+    const client = await this.#ensureStored('front-proxy-client', {
       kind: 'ca', // It lasts as long as its CA.
       make: (kept) => this.#make({ commonName: FRONT_PROXY_USER, use: 'client' }, this.#days.authority, ca, kept),
-      fits: (certificate) => isBy(certificate, ca),
+      fits: (certificate) => isIssuedBy(certificate, ca),
     });
     return { caPem: ca.certificatePem, ...client };
   }
@@ -121,7 +121,7 @@ export class Certificates {
     request: Pick<CertificateRequest, 'commonName' | 'organizations' | 'dnsNames' | 'addresses' | 'use'>,
   ): CertificateAndKey {
     if (!this.#ca) throw new Error('the CA is not loaded yet: call ensure first');
-    return this.#make(request, this.#days.leaf, request.use === 'client' ? signerOfClients(this.#ca) : this.#ca);
+    return this.#make(request, this.#days.leaf, request.use === 'client' ? clientSigner(this.#ca) : this.#ca);
   }
 
   /** The user becomes the common name, and the groups become the organizations. */
@@ -136,12 +136,12 @@ export class Certificates {
     previous?: CertificateAndKey,
   ): CertificateAndKey {
     const { clock, random } = this;
-    return datedCertificate({ ...request, previousPem: previous?.certificatePem }, days, { clock, random }, issuer);
+    return issueCertificate({ ...request, previousPem: previous?.certificatePem }, days, { clock, random }, issuer);
   }
 
   /** A CA keeps its key on renewal, so that clients which trust it are unaffected. */
-  #authority(name: string, commonName: string): Promise<KeptAuthority> {
-    return this.#kept(name, {
+  #requireCa(name: string, commonName: string): Promise<StoredCa> {
+    return this.#ensureStored(name, {
       kind: 'ca',
       make: (kept) => ({
         ...(kept && { ...kept, firstPem: firstPemOf(kept) }),
@@ -150,7 +150,10 @@ export class Certificates {
     });
   }
 
-  async #kept(name: string, { kind, make, fits = () => true }: Keeping): Promise<CertificateAndKey> {
+  async #ensureStored(
+    name: string,
+    { kind, make, fits = () => true }: StoredCertificateSpec,
+  ): Promise<CertificateAndKey> {
     const record = `certificates/${name}`;
     const bytes = await this.records.getRecord(record);
     if (!bytes) return readBack(await this.records.keepRecord(record, written(make(undefined))));
@@ -173,7 +176,7 @@ export class Certificates {
 const written = (certificate: CertificateAndKey): Buffer => Buffer.from(JSON.stringify(certificate));
 const readBack = (bytes: Uint8Array): CertificateAndKey => JSON.parse(Buffer.from(bytes).toString());
 
-function isBy(certificate: X509Certificate, ca: CertificateAndKey): boolean {
+function isIssuedBy(certificate: X509Certificate, ca: CertificateAndKey): boolean {
   return certificate.verify(new X509Certificate(ca.certificatePem).publicKey);
 }
 

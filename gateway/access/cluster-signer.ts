@@ -6,7 +6,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { AlternativeName, RequestedCertificate } from '../../schemas/kinds/access/requested-certificate.js';
 import { BACKDATED_MS, CERTIFICATE_LIFE_MAX_MS } from '../../schemas/kinds/access/user-registry.js';
-import { type CertificateAndKey, signedCertificate } from './certificate.js';
+import { type CertificateAndKey, signCertificate } from './certificate.js';
 import { bitString, oid, sequence, setOf, tagged, utf8String } from './der.js';
 
 const MINUTE_MS = 60_000;
@@ -78,7 +78,7 @@ export class ClusterSigner {
     const endMs = nowMs + lifeMs - (lifeMs < SHORT_MS ? 0 : BACKDATED_MS);
     const purposes = [...new Set(usages.flatMap((usage) => PURPOSES[usage] ?? []))].map(oid);
     const names = request.names.map(({ kind, value }) => tagged(NAME_TAGS[kind], false, value));
-    return signedCertificate(
+    return signCertificate(
       {
         subject: sequence(
           ...request.subject.map(({ type, text }) => setOf(sequence(oid(`2.5.4.${type}`), utf8String(text)))),

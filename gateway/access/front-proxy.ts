@@ -7,8 +7,8 @@ import { Certificates, type RecordStore } from './certificates.js';
 /** How long they are cached. They are valid for years, but another process may renew them. */
 const KEPT_MS = 24 * 3_600_000;
 
-export class KeptFrontProxy implements FrontProxy {
-  #looked: Promise<FrontProxyCertificates> | undefined;
+export class CachedFrontProxy implements FrontProxy {
+  #cached: Promise<FrontProxyCertificates> | undefined;
   #sinceMs = 0;
 
   constructor(
@@ -21,10 +21,10 @@ export class KeptFrontProxy implements FrontProxy {
   certificates(): Promise<FrontProxyCertificates> {
     // Uses the wall clock, because setting it can invalidate the certificates.
     const now = this.clock.now();
-    if (this.#looked && now >= this.#sinceMs && now - this.#sinceMs < KEPT_MS) return this.#looked;
+    if (this.#cached && now >= this.#sinceMs && now - this.#sinceMs < KEPT_MS) return this.#cached;
     this.#sinceMs = now;
-    this.#looked = new Certificates(this.records, this.clock, this.random).frontProxy();
-    this.#looked.catch(() => (this.#looked = undefined)); // The store was unavailable, so the next call tries again.
-    return this.#looked;
+    this.#cached = new Certificates(this.records, this.clock, this.random).frontProxy();
+    this.#cached.catch(() => (this.#cached = undefined)); // The store was unavailable, so the next call tries again.
+    return this.#cached;
   }
 }

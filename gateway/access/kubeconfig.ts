@@ -1,7 +1,7 @@
 /** Generates kubeconfig files. */
 import type { CertificateAndKey } from './certificate.js';
 
-export interface KubeconfigFacts {
+export interface KubeconfigOptions {
   /** `https://127.0.0.1:6443` */
   readonly server: string;
   readonly caPem: string;
@@ -19,7 +19,7 @@ const yamlWord = (word: string) =>
   /^(?!(?:true|false|yes|no|on|off|null|y|n)$)[a-z][\w-]*$/i.test(word) ? word : JSON.stringify(word);
 
 /** Returns YAML with the credentials embedded, so that the file can be copied to another machine. */
-export function kubeconfig({ server, caPem, user, name, userName = `${name}-admin` }: KubeconfigFacts): string {
+export function kubeconfig({ server, caPem, user, name, userName = `${name}-admin` }: KubeconfigOptions): string {
   const [context, owner] = [yamlWord(name), yamlWord(userName)];
   return `apiVersion: v1
 kind: Config
@@ -46,7 +46,7 @@ users:
  * Whether a kubeconfig, which kubectl may have rewritten, contains all of these values. Each is matched up to the end
  * of its line, because the data of one CA can be a prefix of the data of two.
  */
-export function leadsTo(text: string, { server, caPem, user, name }: KubeconfigFacts): boolean {
+export function kubeconfigMatches(text: string, { server, caPem, user, name }: KubeconfigOptions): boolean {
   const secrets = [caPem, user.certificatePem, user.keyPem].map((pem) => `-data: ${base64(pem)}`);
   return [`server: ${server}`, `name: ${yamlWord(name)}`, ...secrets].every((fact) => text.includes(`${fact}\n`));
 }

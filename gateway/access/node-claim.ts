@@ -1,5 +1,5 @@
 /** The claim that identifies a pod's node in the pod's tokens. */
-import { KnownObjects } from '../../runtime/writes/known-objects.js';
+import { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 
 export interface NodeClaim {
@@ -10,6 +10,6 @@ export interface NodeClaim {
 
 /** Throws ServiceUnavailableError. */
 export async function nodeClaim(name: string, caches: ResourceCaches): Promise<NodeClaim> {
-  const node = await new KnownObjects(caches).find('nodes', name);
+  const node = await new ObjectLookup(caches).find('nodes', name);
   return node ? { name, uid: node.uid } : { name };
 }

@@ -5,9 +5,9 @@ import type { ApiRequest } from '../api-request.js';
 import type { RequestAudit } from '../audit/request-audit.js';
 import type { Authenticator } from './authenticator.js';
 import { type AccessAttributes, type AccessDecision, type Authorizer, isProbe } from './authorizer.js';
-import { targetAccess } from './asked-access.js';
-import { isImpersonating, wantedUser } from './impersonation/wanted-user.js';
-import { refusal } from './refusal.js';
+import { requestAttributes } from './request-attributes.js';
+import { isImpersonating, parseImpersonation } from './impersonation/impersonation-headers.js';
+import { denialError } from './denial-error.js';
 import { splitTarget } from '../query.js';
 import { ANONYMOUS, type User } from './user.js';
 
@@ -32,11 +32,15 @@ export class RequestAccess {
     if (!user) throw new UnauthorizedError();
     if (request.audit) await request.audit.authenticated(user);
     if (!isImpersonating(request)) return user;
-    const wanted = wantedUser(request);
+    const wanted = parseImpersonation(request);
     if (!wanted) return user;
     const { path, query } = splitTarget(request.target);
-    const { impersonated } = await import('./impersonation/impersonator.js');
-    const other = await impersonated(wanted, targetAccess(user, request.method, path, query), this.authorizer);
+    const { authorizeImpersonation } = await import('./impersonation/impersonator.js');
+    const other = await authorizeImpersonation(
+      wanted,
+      requestAttributes(user, request.method, path, query),
+      this.authorizer,
+    );
     request.audit?.impersonated(other.user, other.constraint);
     return other.user;
   }
@@ -50,12 +54,12 @@ export class RequestAccess {
   /** Throws ForbiddenError, synchronously if the authorizer decides synchronously. */
   authorize(attributes: AccessAttributes, audit?: RequestAudit): void | Promise<void> {
     const decision = this.authorizer.authorize(attributes);
-    if (decision instanceof Promise) return decision.then((late) => refuseUnlessAllowed(late, attributes, audit));
-    refuseUnlessAllowed(decision, attributes, audit);
+    if (decision instanceof Promise) return decision.then((late) => assertAllowed(late, attributes, audit));
+    assertAllowed(decision, attributes, audit);
   }
 }
 
-function refuseUnlessAllowed(decision: AccessDecision, attributes: AccessAttributes, audit?: RequestAudit): void {
+function assertAllowed(decision: AccessDecision, attributes: AccessAttributes, audit?: RequestAudit): void {
   audit?.decided(decision);
-  if (!decision.allowed) throw refusal(decision, attributes);
+  if (!decision.allowed) throw denialError(decision, attributes);
 }

@@ -11,7 +11,7 @@ const NOTED_MAX = 4096;
 
 export class SecretTokenUse {
   /** The UIDs of the Secrets that were labeled on `#day`. */
-  readonly #noted = new Set<string>();
+  readonly #recorded = new Set<string>();
   #day = '';
 
   constructor(
@@ -23,14 +23,14 @@ export class SecretTokenUse {
   allows({ key, uid, labels, fields }: Pick<CacheEntry, 'key' | 'uid' | 'labels' | 'fields'>): boolean {
     if (fields?.['type'] !== TOKEN_SECRET) return true;
     const today = dayOf(this.clock.now());
-    if (this.#day !== today || this.#noted.size >= NOTED_MAX) this.#noted.clear();
+    if (this.#day !== today || this.#recorded.size >= NOTED_MAX) this.#recorded.clear();
     this.#day = today;
-    if (labels?.[LAST_USED] !== today && !this.#noted.has(uid)) this.#note(key, uid, today);
+    if (labels?.[LAST_USED] !== today && !this.#recorded.has(uid)) this.#record(key, uid, today);
     return !labels?.[INVALID_SINCE];
   }
 
-  #note(key: string, uid: string, today: string): void {
-    this.#noted.add(uid);
+  #record(key: string, uid: string, today: string): void {
+    this.#recorded.add(uid);
     const patch = { metadata: { labels: { [LAST_USED]: today } } };
     const written = this.client.patch('secrets', key, {
       patchType: 'merge',

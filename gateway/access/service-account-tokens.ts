@@ -8,8 +8,8 @@ import type { Random } from '../../runtime/process/random.js';
 import type { TokenIssuer, TokenSubject } from '../verbs/token-request.js';
 import type { TokenVerifier } from './authenticator.js';
 import type { RecordStore } from './certificates.js';
-import { type IssuerKey, isSignedBy, webToken } from './jwt/web-token.js';
-import { claimsOfLasting, isLasting, lastingClaims } from './lasting-claims.js';
+import { type IssuerKey, isSignedBy, parseWebToken } from './jwt/web-token.js';
+import { convertLegacyClaims, isLegacyToken, legacyClaims } from './legacy-claims.js';
 import { type Claims, claimsFor, credentialOf, ISSUER, userOf } from './service-account-claims.js';
 import { algorithmOf, type SigningAlgorithm, type TokenRules } from './token-rules.js';
 import type { User } from './user.js';
@@ -24,7 +24,7 @@ const TYPES = { serviceaccount: 'serviceaccounts', pod: 'pods', secret: 'secrets
 const CLAIMS = Object.keys(TYPES) as (keyof typeof TYPES)[];
 
 /** Whether the object that a token is bound to still exists with the same UID. */
-export type StillThere = (
+export type BoundObjectCheck = (
   type: (typeof TYPES)[keyof typeof TYPES],
   namespace: string | undefined,
   name: string,
@@ -62,7 +62,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
     own: KeyObject,
     private readonly clock: Clock,
     private readonly random: Random,
-    private readonly stillThere: StillThere,
+    private readonly stillThere: BoundObjectCheck,
     { issuers, signer = own, verifiers = [createPublicKey(own)], keysUrl, secondsMax }: TokenRules = { issuers: [] },
   ) {
     this.audiences = [...new Set([...issuers, ISSUER])];
@@ -84,7 +84,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
     records: RecordStore,
     clock: Clock,
     random: Random,
-    stillThere: StillThere,
+    stillThere: BoundObjectCheck,
     rules?: TokenRules,
   ): Promise<ServiceAccountTokens> {
     const key = (await records.getRecord(RECORD)) ?? (await records.keepRecord(RECORD, newKey()));
@@ -93,7 +93,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
 
   issue(subject: TokenSubject): ReturnType<TokenIssuer['issue']> {
     if (subject.isLasting) {
-      const token = this.#signed(lastingClaims(subject));
+      const token = this.#signed(legacyClaims(subject));
       return { token, expiresAtMs: Number.POSITIVE_INFINITY, audiences: this.audiences, credential: '' };
     }
     const issuedAt = Math.floor(this.clock.now() / 1000);
@@ -140,11 +140,11 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
   }
 
   #check(token: string): { claims: Claims; user: User } | undefined {
-    const parsed = webToken(token);
+    const parsed = parseWebToken(token);
     if (!parsed || !this.#known.some((key) => isSignedBy(parsed, key))) return undefined;
     // The signature shows that we issued these claims, so their shape can be trusted.
-    const claims = isLasting(parsed.claims)
-      ? claimsOfLasting(parsed.claims, this.issuer, this.audiences)
+    const claims = isLegacyToken(parsed.claims)
+      ? convertLegacyClaims(parsed.claims, this.issuer, this.audiences)
       : (parsed.claims as unknown as Claims);
     if (!this.audiences.includes(claims.iss)) return undefined;
     const checked = { claims, user: userOf(claims) };

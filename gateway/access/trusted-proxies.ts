@@ -5,11 +5,11 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
-import { dropNames, type NamingHeaders, namedUser } from './naming-headers.js';
-import { STRANGER, type User } from './user.js';
+import { removeIdentityHeaders, type RequestHeaderNames, userFromHeaders } from './request-header-auth.js';
+import { UNIDENTIFIED, type User } from './user.js';
 
 export interface ProxyRules {
-  readonly headers: NamingHeaders;
+  readonly headers: RequestHeaderNames;
   /** The allowed common names. If empty, any certificate from a proxy CA is accepted. */
   readonly names: readonly string[];
 }
@@ -18,21 +18,21 @@ export interface ProxyRules {
 const USERS_MAX = 1_000;
 
 export class TrustedProxies {
-  #authorities: readonly X509Certificate[] = [];
+  #cas: readonly X509Certificate[] = [];
   readonly #users = new Map<string, User>();
   readonly #listeners: (() => void)[] = [];
 
   constructor(private readonly rules: ProxyRules) {}
 
   get authorities(): readonly X509Certificate[] {
-    return this.#authorities;
+    return this.#cas;
   }
 
   /** Replaces the trusted CAs, also for open connections. Throws if the PEM contains no certificate. */
   trust(pem: string): void {
     const certificates = certificatesIn(pem).map((one) => new X509Certificate(one));
     if (certificates.length === 0) throw new Error('no certificate found');
-    this.#authorities = certificates;
+    this.#cas = certificates;
     for (const listener of this.#listeners) listener();
   }
 
@@ -56,8 +56,8 @@ export class TrustedProxies {
 
   /** Returns the user that the headers name, or STRANGER if they name none. */
   userIn(raw: readonly string[], untilMs: number): User {
-    const user = namedUser(this.rules.headers, raw);
-    if (!user) return STRANGER;
+    const user = userFromHeaders(this.rules.headers, raw);
+    if (!user) return UNIDENTIFIED;
     const id = JSON.stringify([user, untilMs]);
     const known = this.#users.get(id);
     if (known) return known;
@@ -70,7 +70,7 @@ export class TrustedProxies {
 
   /** Removes the identity headers, which the API no longer needs. */
   dropNames(headers: Record<string, unknown>): void {
-    dropNames(this.rules.headers, headers);
+    removeIdentityHeaders(this.rules.headers, headers);
   }
 }
 
@@ -93,7 +93,7 @@ export class ProxyClient {
       this.#isTrusted =
         this.proxies.isAllowed(this.commonName) && authorities.some((one) => isSignedBy(this.certificate, one));
     }
-    return this.#isTrusted ? this.proxies.userIn(raw, Date.parse(this.certificate.validTo)) : STRANGER;
+    return this.#isTrusted ? this.proxies.userIn(raw, Date.parse(this.certificate.validTo)) : UNIDENTIFIED;
   }
 }
 

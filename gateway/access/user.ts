@@ -20,7 +20,7 @@ export const ANONYMOUS: User = { name: 'system:anonymous', groups: ['system:unau
  * A client whose certificate identifies no user. It is rejected unless it has a valid token, even if anonymous access
  * is enabled.
  */
-export const STRANGER: User = { name: '', groups: [], certificate: { fromMs: 0, untilMs: 0 } };
+export const UNIDENTIFIED: User = { name: '', groups: [], certificate: { fromMs: 0, untilMs: 0 } };
 
 /** Adds the group `system:authenticated`. */
 export function authenticated(user: User): User {

@@ -1,8 +1,8 @@
 /** Authorizes requests by sending a SubjectAccessReview to a webhook, and caches the decisions. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { RareWarnings } from '../../runtime/process/rare-warnings.js';
-import { KeptAnswers } from '../../runtime/webhooks/kept-answers.js';
+import { RateLimitedWarnings } from '../../runtime/process/rate-limited-warnings.js';
+import { ResponseCache } from '../../runtime/webhooks/response-cache.js';
 import type { PostReview } from '../../runtime/webhooks/post-json.js';
 import { evaluateAccessExpression } from '../../schemas/access/access-expression.js';
 import type { WebhookAuthorizerRules } from '../../schemas/access/authorizer-rules.js';
@@ -14,8 +14,8 @@ const NO_OPINION: AccessDecision = Object.freeze({ allowed: false, reason: '' })
 const REFUSED: AccessDecision = Object.freeze({ allowed: false, reason: '', isFinal: true });
 
 export class WebhookAuthorizer implements Authorizer {
-  readonly #answers: KeptAnswers<AccessDecision>;
-  readonly #warnings: RareWarnings;
+  readonly #responses: ResponseCache<AccessDecision>;
+  readonly #warnings: RateLimitedWarnings;
 
   constructor(
     private readonly rules: WebhookAuthorizerRules,
@@ -23,14 +23,14 @@ export class WebhookAuthorizer implements Authorizer {
     clock: Clock,
     logger: Logger,
   ) {
-    this.#answers = new KeptAnswers(clock);
-    this.#warnings = new RareWarnings(clock, logger);
+    this.#responses = new ResponseCache(clock);
+    this.#warnings = new RateLimitedWarnings(clock, logger);
   }
 
   async authorize(attributes: AccessAttributes): Promise<AccessDecision> {
     const spec = specOf(attributes);
     try {
-      return this.#isMeant(spec) ? await this.#answerTo(spec) : NO_OPINION;
+      return this.#matchesConditions(spec) ? await this.#review(spec) : NO_OPINION;
     } catch (error) {
       const { message } = error as Error;
       this.#warnings.warn({ authorizer: this.rules.name, error: message }, 'failed to query the authorization webhook');
@@ -44,7 +44,7 @@ export class WebhookAuthorizer implements Authorizer {
   }
 
   /** Evaluates the match conditions. A false one skips the webhook even if others fail; otherwise a failure throws. */
-  #isMeant(spec: ReturnType<typeof specOf>): boolean {
+  #matchesConditions(spec: ReturnType<typeof specOf>): boolean {
     const errors: Error[] = [];
     const about = { uid: '', extra: {}, ...spec };
     for (const condition of this.rules.conditions) {
@@ -58,9 +58,9 @@ export class WebhookAuthorizer implements Authorizer {
     return true;
   }
 
-  async #answerTo(spec: object): Promise<AccessDecision> {
+  async #review(spec: object): Promise<AccessDecision> {
     const key = JSON.stringify(spec);
-    const known = this.#answers.get(key);
+    const known = this.#responses.get(key);
     if (known) return known;
     const { reviewVersion, timeoutMs, allowedMs, deniedMs } = this.rules;
     const apiVersion = `authorization.k8s.io/${reviewVersion}`;
@@ -69,7 +69,7 @@ export class WebhookAuthorizer implements Authorizer {
       timeoutMs,
     );
     const decision = decisionIn(said);
-    this.#answers.keep(key, decision, decision.allowed ? allowedMs : deniedMs);
+    this.#responses.keep(key, decision, decision.allowed ? allowedMs : deniedMs);
     return decision;
   }
 }

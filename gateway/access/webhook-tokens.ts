@@ -5,8 +5,8 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { RareWarnings } from '../../runtime/process/rare-warnings.js';
-import { KeptAnswers } from '../../runtime/webhooks/kept-answers.js';
+import { RateLimitedWarnings } from '../../runtime/process/rate-limited-warnings.js';
+import { ResponseCache } from '../../runtime/webhooks/response-cache.js';
 import type { PostReview } from '../../runtime/webhooks/post-json.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import type { TokenVerifier } from './authenticator.js';
@@ -20,13 +20,13 @@ export interface TokenReviewRules {
 }
 
 /** A wrapper, so that rejections (`user` is undefined) can be cached too. */
-interface Answer {
+interface CachedReview {
   readonly user: User | undefined;
 }
 
 export class WebhookTokens implements TokenVerifier {
-  readonly #answers: KeptAnswers<Answer>;
-  readonly #warnings: RareWarnings;
+  readonly #responses: ResponseCache<CachedReview>;
+  readonly #warnings: RateLimitedWarnings;
 
   constructor(
     private readonly rules: TokenReviewRules,
@@ -34,19 +34,19 @@ export class WebhookTokens implements TokenVerifier {
     clock: Clock,
     logger: Logger,
   ) {
-    this.#answers = new KeptAnswers(clock);
-    this.#warnings = new RareWarnings(clock, logger);
+    this.#responses = new ResponseCache(clock);
+    this.#warnings = new RateLimitedWarnings(clock, logger);
   }
 
   async verify(token: string): Promise<User | undefined> {
     const question = createHash('sha256').update(token).digest('base64');
-    const known = this.#answers.get(question);
+    const known = this.#responses.get(question);
     if (known) return known.user;
     try {
       const apiVersion = `authentication.k8s.io/${this.rules.version}`;
       const review = await this.post({ kind: 'TokenReview', apiVersion, spec: { token } }, TIMEOUT_MS);
       const answer = { user: userIn(review) };
-      this.#answers.keep(question, answer, this.rules.keptMs);
+      this.#responses.keep(question, answer, this.rules.keptMs);
       return answer.user;
     } catch (error) {
       this.#warnings.warn({ error: (error as Error).message }, 'failed to query the token authentication webhook');

@@ -21,13 +21,13 @@ import { isTakenOver, type ServedVersion, servedVersions } from './served-versio
 /** The path prefix of a group version's OpenAPI document. */
 const OPENAPI = '/openapi/v3';
 
-export interface AggregationParts {
+export interface AggregationDependencies {
   readonly apis: RemoteApis;
   readonly servers: RemoteServers;
   readonly proxy: RequestProxy;
 }
 
-function inWordsOfApis(error: Error): never {
+function toUnavailableApiError(error: Error): never {
   throw error instanceof StatusError && error.code === 503 ? new UnavailableApiError(error.message) : error;
 }
 
@@ -35,7 +35,7 @@ export class Aggregator {
   readonly discovery: RemoteDiscovery;
 
   constructor(
-    private readonly parts: AggregationParts,
+    private readonly parts: AggregationDependencies,
     private readonly catalog: KindCatalog,
     clock: Clock,
   ) {
@@ -68,11 +68,11 @@ export class Aggregator {
 
   /** Throws UnavailableApiError, or any other error that occurs before the response starts. */
   async pass(api: RemoteApi, request: ApiRequest, user: User): Promise<ApiResponse> {
-    return this.parts.proxy.pass(await this.#callOf(api, request, user)).catch(inWordsOfApis);
+    return this.parts.proxy.pass(await this.#callOf(api, request, user)).catch(toUnavailableApiError);
   }
 
   async upgrade(api: RemoteApi, request: ApiRequest, user: User, socket: Duplex, head: Uint8Array): Promise<void> {
-    await this.parts.proxy.upgrade(await this.#callOf(api, request, user), socket, head).catch(inWordsOfApis);
+    await this.parts.proxy.upgrade(await this.#callOf(api, request, user), socket, head).catch(toUnavailableApiError);
   }
 
   async #callOf(api: RemoteApi, request: ApiRequest, user: User): Promise<ProxyCall> {

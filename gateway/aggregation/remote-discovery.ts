@@ -23,7 +23,7 @@ interface Answer<T> {
   readonly isFresh: boolean;
 }
 
-interface Asked {
+interface DiscoveryRequest {
   readonly api: RemoteApi;
   readonly sinceMs: number;
   readonly answer: Promise<Answer<unknown>>;
@@ -35,7 +35,7 @@ interface OpenApiIndex {
 }
 
 export class RemoteDiscovery {
-  readonly #asked = new Map<string, Asked>();
+  readonly #requests = new Map<string, DiscoveryRequest>();
 
   constructor(
     private readonly servers: Pick<RemoteServers, 'ask'>,
@@ -45,7 +45,7 @@ export class RemoteDiscovery {
   /** Drops the cached documents of all other APIs. */
   keepOnly(apis: readonly RemoteApi[]): void {
     const kept = new Set(apis.map(({ apiVersion }) => apiVersion));
-    for (const [key, { api }] of this.#asked) if (!kept.has(api.apiVersion)) this.#asked.delete(key);
+    for (const [key, { api }] of this.#requests) if (!kept.has(api.apiVersion)) this.#requests.delete(key);
   }
 
   /** Never rejects. */
@@ -71,20 +71,20 @@ export class RemoteDiscovery {
   /** `read` extracts the value to cache from the response. */
   #known<T>(api: RemoteApi, path: string, read = (answer: unknown) => answer as T): Promise<Answer<T>> {
     const key = `${api.apiVersion} ${path}`;
-    const before = this.#asked.get(key);
+    const before = this.#requests.get(key);
     const now = this.clock.monotonic();
     if (before?.api === api && now < before.sinceMs + KEPT_MS) return before.answer as Promise<Answer<T>>;
-    const answer = this.#ask(api, path, read, before?.answer as Promise<Answer<T>> | undefined);
+    const answer = this.#request(api, path, read, before?.answer as Promise<Answer<T>> | undefined);
     const asked = { api, sinceMs: now, answer };
-    this.#asked.set(key, asked);
+    this.#requests.set(key, asked);
     void answer.then(({ isFresh }) => {
-      if (!isFresh && this.#asked.get(key) === asked)
-        this.#asked.set(key, { ...asked, sinceMs: now - KEPT_MS + FAILED_MS });
+      if (!isFresh && this.#requests.get(key) === asked)
+        this.#requests.set(key, { ...asked, sinceMs: now - KEPT_MS + FAILED_MS });
     });
     return answer;
   }
 
-  async #ask<T>(
+  async #request<T>(
     api: RemoteApi,
     path: string,
     read: (answer: unknown) => T,

@@ -3,7 +3,7 @@ import type { AuditLevel, AuditStage } from '../../schemas/audit/audit-policy.js
 import type { StatusDetails } from '../../schemas/errors.js';
 import { formatMicroTime } from '../../schemas/meta/time.js';
 import type { User } from '../access/user.js';
-import type { Asked } from './rule-for.js';
+import type { AuditAttributes } from './find-audit-rule.js';
 
 export interface ResponseStatus {
   readonly status?: string | undefined;
@@ -26,7 +26,7 @@ export interface AuditEvent {
   readonly auditId: string;
   readonly stage: AuditStage;
   readonly target: string;
-  readonly asked: Asked;
+  readonly asked: AuditAttributes;
   readonly user: User | undefined;
   readonly impersonated: User | undefined;
   /** The constrained impersonation verb. Absent for legacy impersonation. */
@@ -53,7 +53,7 @@ const userInfo = ({ name, uid, groups, extra }: User) => ({
 });
 
 /** Omits empty fields, as Go's `omitempty` does. */
-function objectRef({ path, ...asked }: Asked, sent: SentIdentity): object | undefined {
+function objectRef({ path, ...asked }: AuditAttributes, sent: SentIdentity): object | undefined {
   if (path !== undefined) return undefined;
   const { group, version, resource, subresource, namespace, name } = asked;
   return {

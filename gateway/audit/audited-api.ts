@@ -1,26 +1,28 @@
 /** Wraps the API and records each request in the audit log. A response is sent only after its event is written. */
 import type { Duplex } from 'node:stream';
-import { pathAccess, resourceAccess } from '../access/asked-access.js';
+import { pathAttributes, resourceAttributes } from '../access/request-attributes.js';
 import type { ApiRequest, ApiResponse, RequestHandler, StreamResponse } from '../api-request.js';
 import { auditIdOf } from '../http/audit-id.js';
 import { Query, splitTarget } from '../query.js';
 import { parseResourcePath } from '../resource-path.js';
 import { errorResponse } from '../respond.js';
-import { AuditedRequest, type AuditParts } from './audited-request.js';
-import type { Asked } from './rule-for.js';
+import { AuditedRequest, type AuditDependencies } from './audited-request.js';
+import type { AuditAttributes } from './find-audit-rule.js';
 
 /** A placeholder: the request has not been authenticated yet. */
 const NOBODY = { name: '', groups: [] };
 
-function askedBy({ method, target }: ApiRequest): Asked {
+function auditAttributesOf({ method, target }: ApiRequest): AuditAttributes {
   const { path, query } = splitTarget(target);
   const resource = parseResourcePath(path);
-  return resource ? resourceAccess(NOBODY, method, resource, new Query(query)) : pathAccess(NOBODY, method, path);
+  return resource
+    ? resourceAttributes(NOBODY, method, resource, new Query(query))
+    : pathAttributes(NOBODY, method, path);
 }
 
 export class AuditedApi implements RequestHandler {
   constructor(
-    private readonly parts: AuditParts,
+    private readonly parts: AuditDependencies,
     private readonly api: RequestHandler,
     private readonly remote = '',
   ) {}
@@ -56,7 +58,7 @@ export class AuditedApi implements RequestHandler {
   }
 
   #begun(request: ApiRequest): AuditedRequest {
-    return new AuditedRequest(this.parts, request, this.remote, auditIdOf(request.headers), askedBy(request));
+    return new AuditedRequest(this.parts, request, this.remote, auditIdOf(request.headers), auditAttributesOf(request));
   }
 }
 

@@ -8,9 +8,9 @@ import { type Originator, ResourceClient } from '../../runtime/writes/resource-c
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import { type KubeObject, keyOfObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
-import type { AuditParts } from './audited-request.js';
+import type { AuditDependencies } from './audited-request.js';
 import { AuditedWrite } from './audited-write.js';
-import type { OwnWrite } from './own-request.js';
+import type { InternalWrite } from './internal-request.js';
 
 type Arguments<M extends keyof ResourceClient> = Parameters<ResourceClient[M]>;
 
@@ -22,7 +22,7 @@ export class AuditedClient extends ResourceClient {
 
   /** `clientOf` creates the underlying client. */
   constructor(
-    private readonly parts: AuditParts & { readonly kinds: KindCatalog },
+    private readonly parts: AuditDependencies & { readonly kinds: KindCatalog },
     private readonly originator: Originator,
     private readonly clientOf: (originator: Originator) => ResourceClient,
   ) {
@@ -122,7 +122,7 @@ export class AuditedClient extends ResourceClient {
     );
   }
 
-  #sent(write: OwnWrite, body: unknown, act: (client: ResourceClient) => Promise<Written>): Promise<Written> {
+  #sent(write: InternalWrite, body: unknown, act: (client: ResourceClient) => Promise<Written>): Promise<Written> {
     return this.#logged(write, (client, sends) => {
       sends(body);
       return act(client);
@@ -130,7 +130,7 @@ export class AuditedClient extends ResourceClient {
   }
 
   /** Internal types, which the API does not serve, are not audited. */
-  #logged<W extends Written | undefined>(write: OwnWrite, act: Writing<W>): Promise<W> {
+  #logged<W extends Written | undefined>(write: InternalWrite, act: Writing<W>): Promise<W> {
     const { parts, originator } = this;
     const definition = parts.kinds.byType(write.type);
     const audit = definition && AuditedWrite.ifWanted(parts, originator, write, definition);
@@ -139,7 +139,7 @@ export class AuditedClient extends ResourceClient {
   }
 }
 
-const writeOf = (verb: OwnWrite['verb'], type: string, key: ObjectKey, subresource?: string): OwnWrite => ({
+const writeOf = (verb: InternalWrite['verb'], type: string, key: ObjectKey, subresource?: string): InternalWrite => ({
   verb,
   type,
   ...splitKey(key),

@@ -12,9 +12,9 @@ import type { AccessDecision } from '../access/authorizer.js';
 import { ANONYMOUS, authenticated, type User } from '../access/user.js';
 import { type ApiRequest, type BodyResponse, headerOf } from '../api-request.js';
 import { auditLine, type ResponseStatus, type SentIdentity } from './audit-event.js';
-import { loggedAnswer, loggedObject, loggedText, statusOf } from './logged-object.js';
+import { loggedResponse, loggedObject, loggedText, statusOf } from './logged-object.js';
 import type { RequestAudit } from './request-audit.js';
-import { type Asked, ruleFor } from './rule-for.js';
+import { type AuditAttributes, findAuditRule } from './find-audit-rule.js';
 import { sourceIps } from './source-ips.js';
 
 /** An audit backend. */
@@ -23,7 +23,7 @@ export interface AuditSink {
   write(line: string): Promise<void>;
 }
 
-export interface AuditParts {
+export interface AuditDependencies {
   readonly policy: AuditPolicy;
   readonly sink: AuditSink;
   readonly clock: Clock;
@@ -39,7 +39,7 @@ export class AuditedRequest implements RequestAudit {
   readonly #annotations: Record<string, string> = {};
   /** Undefined until the user is known, and if the policy does not log the request. */
   #rule: AuditRule | undefined;
-  #isJudged = false;
+  #isRuleSelected = false;
   #user: User | undefined;
   #impersonated: User | undefined;
   #constraint: string | undefined;
@@ -49,17 +49,17 @@ export class AuditedRequest implements RequestAudit {
   #responseObject: string | undefined;
 
   constructor(
-    private readonly parts: AuditParts,
+    private readonly parts: AuditDependencies,
     private readonly request: ApiRequest,
     private readonly remote: string,
     readonly id: string,
-    private readonly asked: Asked,
+    private readonly asked: AuditAttributes,
   ) {
     this.#receivedMs = parts.clock.now();
   }
 
   async authenticated(user: User): Promise<void> {
-    this.#judge(user);
+    this.#selectRule(user);
     const staleMs = this.parts.clock.now() - (user.staleAfterMs ?? Number.POSITIVE_INFINITY);
     if (staleMs > 0)
       this.annotate(
@@ -115,12 +115,12 @@ export class AuditedRequest implements RequestAudit {
 
   /** Records a complete response. Resolves when its event is written. */
   async answered(response: BodyResponse): Promise<void> {
-    if (!this.#isJudged && response.status === 401) return this.#refusedLogin(response);
+    if (!this.#isRuleSelected && response.status === 401) return this.#authenticationFailed(response);
     await this.#judgedLate();
     if (!this.#rule) return;
     await this.started(statusOf(response));
     if (this.asked.path === undefined && this.#isAtLeast('RequestResponse'))
-      this.#responseObject = loggedAnswer(response, this.#rule.omitManagedFields);
+      this.#responseObject = loggedResponse(response, this.#rule.omitManagedFields);
     await this.ended();
   }
 
@@ -130,23 +130,23 @@ export class AuditedRequest implements RequestAudit {
   }
 
   /** A failed authentication has no user and produces a single event. */
-  #refusedLogin(response: BodyResponse): Promise<void> {
-    this.#judge(undefined);
+  #authenticationFailed(response: BodyResponse): Promise<void> {
+    this.#selectRule(undefined);
     this.#status = statusOf(response);
     return this.#write('ResponseStarted');
   }
 
   /** Determines the user of health and version requests, which skip authentication. */
   async #judgedLate(): Promise<void> {
-    if (this.#isJudged) return;
+    if (this.#isRuleSelected) return;
     const { identity } = this.request;
     await this.authenticated(identity?.name ? authenticated(identity) : ANONYMOUS);
   }
 
-  #judge(user: User | undefined): void {
-    this.#isJudged = true;
+  #selectRule(user: User | undefined): void {
+    this.#isRuleSelected = true;
     this.#user = user;
-    const rule = ruleFor(this.parts.policy, user, this.asked);
+    const rule = findAuditRule(this.parts.policy, user, this.asked);
     this.#rule = rule?.level === 'None' ? undefined : rule;
   }
 

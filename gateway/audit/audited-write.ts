@@ -8,9 +8,9 @@ import type { Written } from '../../schemas/messages/resource.js';
 import type { User } from '../access/user.js';
 import { auditIdOf } from '../http/audit-id.js';
 import { bytesResponse, errorResponse } from '../respond.js';
-import { AuditedRequest, type AuditParts } from './audited-request.js';
-import { askedByOwn, ownRequest, type OwnWrite } from './own-request.js';
-import { ruleFor } from './rule-for.js';
+import { AuditedRequest, type AuditDependencies } from './audited-request.js';
+import { internalWriteAttributes, internalRequest, type InternalWrite } from './internal-request.js';
+import { findAuditRule } from './find-audit-rule.js';
 
 const userOf = ({ username: name, groups }: Originator): User => ({ name, groups });
 
@@ -18,20 +18,21 @@ export class AuditedWrite {
   #request: AuditedRequest | undefined;
 
   private constructor(
-    private readonly parts: AuditParts,
+    private readonly parts: AuditDependencies,
     private readonly originator: Originator,
-    private readonly write: OwnWrite,
+    private readonly write: InternalWrite,
     private readonly definition: KindDefinition,
   ) {}
 
   /** Returns undefined if the policy does not log the write. */
   static ifWanted(
-    parts: AuditParts,
+    parts: AuditDependencies,
     originator: Originator,
-    write: OwnWrite,
+    write: InternalWrite,
     definition: KindDefinition,
   ): AuditedWrite | undefined {
-    const { level = 'None' } = ruleFor(parts.policy, userOf(originator), askedByOwn(write, definition)) ?? {};
+    const { level = 'None' } =
+      findAuditRule(parts.policy, userOf(originator), internalWriteAttributes(write, definition)) ?? {};
     return level === 'None' ? undefined : new AuditedWrite(parts, originator, write, definition);
   }
 
@@ -59,8 +60,8 @@ export class AuditedWrite {
 
   #begun(body: unknown): AuditedRequest {
     const { parts, originator, write, definition } = this;
-    const sent = ownRequest(write, definition, body, originator.fieldManager);
-    const request = new AuditedRequest(parts, sent, '', auditIdOf({}), askedByOwn(write, definition));
+    const sent = internalRequest(write, definition, body, originator.fieldManager);
+    const request = new AuditedRequest(parts, sent, '', auditIdOf({}), internalWriteAttributes(write, definition));
     // Lines are written in order, so waiting for the final event covers this one too.
     void request.authenticated(userOf(originator));
     request.decided({ allowed: true, reason: '' });

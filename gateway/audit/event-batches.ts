@@ -13,7 +13,7 @@ export interface BatchLimits {
   readonly bufferMax: number;
 }
 
-interface BatchParts {
+interface BatchDependencies {
   readonly clock: Clock;
   /** Rejects if the webhook did not accept the batch. */
   post(body: Buffer, timeoutMs: number): Promise<unknown>;
@@ -36,11 +36,11 @@ export class EventBatches implements AuditSink {
   #timer: Timer | undefined;
   #sending: Promise<void> | undefined;
   #endPause: (() => void) | undefined;
-  #isOver = false;
+  #isClosed = false;
 
   constructor(
     private readonly limits: BatchLimits,
-    private readonly parts: BatchParts,
+    private readonly parts: BatchDependencies,
   ) {}
 
   async write(line: string): Promise<void> {
@@ -55,7 +55,7 @@ export class EventBatches implements AuditSink {
 
   /** Sends the buffered events without retries. */
   async close(): Promise<void> {
-    this.#isOver = true;
+    this.#isClosed = true;
     this.#timer?.cancel();
     this.#endPause?.();
     await this.#sending;
@@ -64,12 +64,12 @@ export class EventBatches implements AuditSink {
   }
 
   #sendLater(): void {
-    if (this.#sending || this.#isOver) return;
+    if (this.#sending || this.#isClosed) return;
     this.#timer ??= this.parts.clock.after(this.limits.waitMs, () => this.#send());
   }
 
   #send(): void {
-    if (this.#sending || this.#isOver) return;
+    if (this.#sending || this.#isClosed) return;
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#sending = this.#sendFull().finally(() => {
@@ -80,7 +80,7 @@ export class EventBatches implements AuditSink {
 
   async #sendFull(): Promise<void> {
     do await this.#isSent(this.#take());
-    while (this.#waiting.length >= this.limits.eventsMax && !this.#isOver);
+    while (this.#waiting.length >= this.limits.eventsMax && !this.#isClosed);
   }
 
   /** Takes the oldest events that fit into one batch, and at least one. */
@@ -100,11 +100,11 @@ export class EventBatches implements AuditSink {
     const body = Buffer.from(`{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[${items}]}`);
     for (let tries = 0; ; tries++) {
       try {
-        await this.parts.post(body, this.#isOver ? LAST_POST_MS : POST_MS);
+        await this.parts.post(body, this.#isClosed ? LAST_POST_MS : POST_MS);
         return true;
       } catch (error) {
         const pauseMs = PAUSES_MS[tries];
-        if (pauseMs !== undefined && !this.#isOver) await this.#pause(pauseMs);
+        if (pauseMs !== undefined && !this.#isClosed) await this.#pause(pauseMs);
         else {
           this.parts.lost(lines.length, error as Error);
           return false;

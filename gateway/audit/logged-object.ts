@@ -34,7 +34,7 @@ export function loggedText(text: Uint8Array, omitManagedFields: boolean): string
 }
 
 /** Returns undefined if the response contains no object. */
-export function loggedAnswer(response: BodyResponse, omitManagedFields: boolean): string | undefined {
+export function loggedResponse(response: BodyResponse, omitManagedFields: boolean): string | undefined {
   const type = String(response.headers['content-type']);
   if (type.startsWith('application/yaml')) return loggedText(Buffer.from(textOf(response)), omitManagedFields);
   if (!type.startsWith('application/json')) return undefined;

@@ -8,7 +8,7 @@ import type { DocumentPart } from './document-part.js';
 
 export class ServedApis {
   /** The last discovery results of the aggregated APIs, serialized to detect changes. */
-  #said = '';
+  #last = '';
 
   constructor(
     private readonly catalog: KindCatalog,
@@ -25,28 +25,30 @@ export class ServedApis {
 
   async discovered(): Promise<Discovered> {
     const { versions } = this;
-    const said = await this.#ask(async (api, { discovery }) => [api.apiVersion, await discovery.version(api)] as const);
+    const said = await this.#request(
+      async (api, { discovery }) => [api.apiVersion, await discovery.version(api)] as const,
+    );
     const text = JSON.stringify(said);
-    if (text !== this.#said) this.changed();
-    this.#said = text;
+    if (text !== this.#last) this.changed();
+    this.#last = text;
     return { versions, remote: new Map(said) };
   }
 
   /** Returns the aggregated APIs' contributions to the OpenAPI v2 document. */
   async openApiParts(): Promise<readonly DocumentPart[]> {
-    const parts = await this.#ask((api, { discovery }) => discovery.openApiPart(api));
+    const parts = await this.#request((api, { discovery }) => discovery.openApiPart(api));
     return parts.filter((part) => part !== undefined);
   }
 
   /** Maps the OpenAPI v3 document paths of aggregated APIs to their URLs. */
   async openApiUrls(): Promise<Readonly<Record<string, string>>> {
-    const urls = await this.#ask(
+    const urls = await this.#request(
       async (api, { discovery }) => [api.apiVersion, await discovery.openApiUrl(api)] as const,
     );
     return Object.fromEntries(urls.flatMap(([apiVersion, url]) => (url ? [[`apis/${apiVersion}`, url]] : [])));
   }
 
-  async #ask<T>(question: (api: RemoteApi, aggregator: Aggregator) => Promise<T>): Promise<readonly T[]> {
+  async #request<T>(question: (api: RemoteApi, aggregator: Aggregator) => Promise<T>): Promise<readonly T[]> {
     const { aggregator, versions } = this;
     if (!aggregator) return [];
     return Promise.all(versions.flatMap(({ remote }) => (remote ? [question(remote, aggregator)] : [])));

@@ -6,7 +6,7 @@ import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from '../../schemas/kinds/flow-co
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { User } from '../access/user.js';
 import type { FlowCount, FlowCounts } from './flow-counts.js';
-import { type FlowSchema, inOrder, isOfSchema } from './flow-schemas.js';
+import { type FlowSchema, sortByPrecedence, matchesFlowSchema } from './flow-schemas.js';
 
 /** The data shared by all requests that match one FlowSchema. */
 export interface Flow {
@@ -37,7 +37,7 @@ const REMEMBERED_MAX = 256;
 export class Classifier {
   readonly #schemas: readonly (FlowSchema & { readonly flow: Flow })[];
   readonly #catchAll: Flow;
-  readonly #looksAtNamespaces: boolean;
+  readonly #usesNamespaces: boolean;
   readonly #known = new WeakMap<User, Map<string, Known[]>>();
 
   /** Missing mandatory schemas and levels take their default form. Schemas whose level does not exist are ignored. */
@@ -48,19 +48,19 @@ export class Classifier {
     const all = new Map<string, FlowSchema>(
       [...MANDATORY_SCHEMAS, ...schemas].map((schema) => [schema.metadata.name, schema]),
     );
-    this.#schemas = inOrder([...all.values()]).flatMap((schema) => {
+    this.#schemas = sortByPrecedence([...all.values()]).flatMap((schema) => {
       const level = allLevels.get(schema.spec?.priorityLevelConfiguration.name ?? '');
       return level ? { ...schema, flow: flowOf(schema, level, counts) } : [];
     });
     this.#catchAll = this.#schemas.find(({ flow }) => flow.schema === 'catch-all')!.flow;
     const rules = this.#schemas.flatMap(({ spec }) => spec?.rules ?? []).flatMap((rule) => rule.resourceRules ?? []);
-    this.#looksAtNamespaces = rules.some(({ namespaces = [] }) => namespaces.some((name) => name !== '*'));
+    this.#usesNamespaces = rules.some(({ namespaces = [] }) => namespaces.some((name) => name !== '*'));
   }
 
   flowOf(asked: AccessAttributes): Flow {
     if (asked.path !== undefined) return this.#find(asked);
     const { user, verb, group, resource, subresource } = asked;
-    const namespace = this.#looksAtNamespaces || !asked.namespace ? (asked.namespace ?? '') : '*';
+    const namespace = this.#usesNamespaces || !asked.namespace ? (asked.namespace ?? '') : '*';
     let byResource = this.#known.get(user);
     const known = byResource?.get(resource);
     if (known)
@@ -75,7 +75,7 @@ export class Classifier {
   }
 
   #find(asked: AccessAttributes): Flow {
-    return this.#schemas.find((schema) => isOfSchema(asked, schema))?.flow ?? this.#catchAll;
+    return this.#schemas.find((schema) => matchesFlowSchema(asked, schema))?.flow ?? this.#catchAll;
   }
 }
 

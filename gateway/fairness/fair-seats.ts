@@ -6,7 +6,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { LevelLimits } from './seat-limits.js';
 import { type SeatRequest, type Waiter, WaitingQueues } from './waiting-queues.js';
 
-export type Answer = 'go' | 'wait' | 'refuse';
+export type SeatDecision = 'go' | 'wait' | 'refuse';
 interface Level {
   limits: LevelLimits;
   inUse: number;
@@ -38,7 +38,7 @@ export class FairSeats {
   }
 
   /** A request that starts, immediately or after waiting, must call `leave` exactly once. */
-  enter(request: SeatRequest): Answer {
+  enter(request: SeatRequest): SeatDecision {
     const level = this.#levelOf(request);
     if (level.waiting.count === 0 && this.#hasRoom(level, request.seats)) {
       level.inUse += request.seats;
@@ -81,7 +81,7 @@ export class FairSeats {
     return wanted <= left;
   }
 
-  #wait(level: Level, request: SeatRequest): Answer {
+  #wait(level: Level, request: SeatRequest): SeatDecision {
     const { queuing } = level.limits;
     const waiter = queuing && level.waiting.add(request, queuing, (late) => this.#giveUp(level, late));
     if (!waiter) return 'refuse';

@@ -8,14 +8,14 @@ import type { ResourceCache, ResourceCaches } from '../../runtime/views/resource
 import { MANDATORY_LEVELS } from '../../schemas/kinds/flow-control/flow-control-objects.js';
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { Query } from '../query.js';
-import { askedSeats } from './asked-seats.js';
+import { estimateSeats } from './estimate-seats.js';
 import { Classifier, type Flow } from './classifier.js';
 import { FairSeats } from './fair-seats.js';
 import { FlowCounts } from './flow-counts.js';
 import { type LevelLimits, type PriorityLevel, seatLimits } from './seat-limits.js';
-import { Visit } from './visit.js';
+import { FlowTicket } from './flow-ticket.js';
 
-export interface FairnessParts {
+export interface FairnessDependencies {
   readonly caches: ResourceCaches;
   readonly clock: Clock;
   readonly turn: Turn;
@@ -34,15 +34,15 @@ export class Fairness {
   #stored: Promise<readonly [ResourceCache, ResourceCache]> | undefined;
 
   constructor(
-    readonly parts: FairnessParts,
+    readonly parts: FairnessDependencies,
     private readonly seatsMax = SEATS_MAX,
   ) {
     this.seats = new FairSeats(parts.clock);
   }
 
   /** Call once per request. */
-  visit(): Visit {
-    return new Visit(this);
+  visit(): FlowTicket {
+    return new FlowTicket(this);
   }
 
   /** Returns undefined if `load` must be called first. */
@@ -70,7 +70,7 @@ export class Fairness {
   seatsOf(asked: AccessAttributes, { level }: Flow, query: Query | undefined): number {
     if (!query) return 1;
     const type = asked.group === '' ? asked.resource : `${asked.resource}.${asked.group}`;
-    const seats = askedSeats(asked, query, () => this.parts.caches.loaded(type)?.size ?? 0);
+    const seats = estimateSeats(asked, query, () => this.parts.caches.loaded(type)?.size ?? 0);
     return seats === 1 ? 1 : Math.min(seats, this.#limits.get(level)?.widest ?? 1);
   }
 

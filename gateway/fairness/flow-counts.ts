@@ -1,13 +1,13 @@
 /** Prometheus metrics: dispatched and rejected requests per FlowSchema, and seat usage per priority level. */
 import type { FairSeats } from './fair-seats.js';
 
-export type Refusal = 'queue-full' | 'concurrency-limit' | 'time-out';
+export type RejectionReason = 'queue-full' | 'concurrency-limit' | 'time-out';
 
 export interface FlowCount {
   readonly schema: string;
   readonly level: string;
   dispatched: number;
-  readonly refused: Map<Refusal, number>;
+  readonly refused: Map<RejectionReason, number>;
 }
 
 const PREFIX = 'apiserver_flowcontrol';

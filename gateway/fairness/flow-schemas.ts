@@ -46,7 +46,7 @@ function hasPath(verb: string, path: string, { verbs, nonResourceURLs }: FlowPat
   });
 }
 
-export function isOfSchema(asked: AccessAttributes, { spec }: FlowSchema): boolean {
+export function matchesFlowSchema(asked: AccessAttributes, { spec }: FlowSchema): boolean {
   const { user, verb, path } = asked;
   return (spec?.rules ?? []).some(({ subjects, resourceRules = [], nonResourceRules = [] }) => {
     if (!subjects.some((subject) => isSubject(user, subject))) return false;
@@ -56,7 +56,7 @@ export function isOfSchema(asked: AccessAttributes, { spec }: FlowSchema): boole
 }
 
 /** Sorts schemas by matching precedence, then by name. */
-export const inOrder = <S extends FlowSchema>(schemas: readonly S[]): readonly S[] =>
+export const sortByPrecedence = <S extends FlowSchema>(schemas: readonly S[]): readonly S[] =>
   schemas.toSorted((a, b) => {
     const difference = (a.spec?.matchingPrecedence ?? 0) - (b.spec?.matchingPrecedence ?? 0);
     return difference || (a.metadata.name < b.metadata.name ? -1 : 1);

@@ -3,7 +3,7 @@
  * each flow gets its share regardless of other flows' load.
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
-import { handOfQueues } from './hand-of-queues.js';
+import { shuffleShard } from './shuffle-shard.js';
 import type { Queuing } from '../../schemas/kinds/flow-control/level-spec.js';
 
 export interface SeatRequest {
@@ -54,7 +54,7 @@ export class WaitingQueues {
   /** Returns undefined if the queue is full. Calls `giveUp` if the request is neither started nor dropped in time. */
   add(request: SeatRequest, queuing: Queuing, giveUp: (waiter: Waiter) => void): Waiter | undefined {
     const { flow, seats } = request;
-    const hand = handOfQueues(flow, queuing.queues, queuing.handSize).map((number) => this.#queue(number));
+    const hand = shuffleShard(flow, queuing.queues, queuing.handSize).map((number) => this.#queue(number));
     const queue = hand.reduce((best, one) => (one.seats < best.seats ? one : best));
     if (queue.waiters.length >= queuing.queueLengthLimit) return undefined;
     if (queue.waiters.length === 0) queue.hadMs = Math.max(queue.hadMs, this.#servedMs);

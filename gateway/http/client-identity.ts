@@ -1,7 +1,7 @@
 /** Derives a TLS connection's user from the subject of its verified client certificate. */
 import type { TLSSocket } from 'node:tls';
 import type { ProxyClient, TrustedProxies } from '../access/trusted-proxies.js';
-import { STRANGER, type User } from '../access/user.js';
+import { UNIDENTIFIED, type User } from '../access/user.js';
 
 function listOf(value: string | readonly string[] | undefined): readonly string[] {
   if (value === undefined) return [];
@@ -25,12 +25,12 @@ export function identityOf(socket: TLSSocket, { caPem, proxies }: ClientTrust): 
   const { subject, fingerprint256, valid_from, valid_to } = socket.getPeerCertificate();
   if (!subject) return undefined;
   const [name] = listOf(subject.CN);
-  if (!socket.authorized || !name) return STRANGER;
+  if (!socket.authorized || !name) return UNIDENTIFIED;
   const shown = proxies && socket.getPeerX509Certificate();
   const proxy = shown && proxies.clientOf(shown, name, caPem);
   if (proxy) return proxy;
   const uids = listOf(Object.entries(subject).find(([type]) => type === UID)?.[1]);
-  if (uids.length > 1 || uids[0] === '') return STRANGER;
+  if (uids.length > 1 || uids[0] === '') return UNIDENTIFIED;
   const credential = `X509SHA256=${fingerprint256.replaceAll(':', '').toLowerCase()}`;
   const certificate = { fromMs: Date.parse(valid_from), untilMs: Date.parse(valid_to) };
   const extra = { 'authentication.kubernetes.io/credential-id': [credential] };

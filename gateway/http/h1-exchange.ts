@@ -6,10 +6,10 @@ import type { User } from '../access/user.js';
 import type { ApiRequest, ApiResponse, LiveRequest, RequestHandler } from '../api-request.js';
 import { CHUNK_BYTES, errorResponse } from '../respond.js';
 import { auditIdOf } from './audit-id.js';
-import type { EndlessAnswers } from './endless-answers.js';
+import type { StreamingResponses } from './streaming-responses.js';
 import { withOwnLines } from './header-lines.js';
-import { byteLength, longAnswers, whenSent } from './long-answers.js';
-import { announcesTooMuch, isPassedOn, readBody, tooLargeError } from './request-body.js';
+import { byteLength, largeResponses, whenSent } from './large-responses.js';
+import { exceedsBodyLimit, isProxied, readBody, tooLargeError } from './request-body.js';
 import { wantsGzip } from './wants-gzip.js';
 import { WritableSink } from './writable-sink.js';
 
@@ -27,7 +27,7 @@ function respond(
   message: IncomingMessage,
   target: ServerResponse,
   answer: ApiResponse,
-  endless?: EndlessAnswers,
+  endless?: StreamingResponses,
 ): Promise<void> | undefined {
   // The client has disconnected. A streamed response must still run, so that it sees the closed sink and cleans up.
   if (target.destroyed) {
@@ -35,7 +35,7 @@ function respond(
     return undefined;
   }
   if (target.headersSent) return undefined;
-  const response = longAnswers.admitted(answer);
+  const response = largeResponses.admitted(answer);
   const headers: Record<string, string | string[] | number> = {
     'audit-id': auditIdOf(message.headers),
     'cache-control': 'no-cache, private',
@@ -54,13 +54,13 @@ function respond(
   const length = byteLength(body);
   if (wantsGzip(message.headers['accept-encoding'], length, response.headers) && message.method !== 'HEAD') {
     target.writeHead(response.status, { ...headers, 'content-encoding': 'gzip', vary: 'Accept-Encoding' });
-    return longAnswers.send(target, body, true);
+    return largeResponses.send(target, body, true);
   }
   if (response.status !== 304) headers['content-length'] = length;
   target.writeHead(response.status, headers);
   if (length <= CHUNK_BYTES || message.method === 'HEAD')
     target.end(body instanceof Uint8Array ? body : Buffer.concat(body as Uint8Array[]));
-  else return longAnswers.send(target, body);
+  else return largeResponses.send(target, body);
   return undefined;
 }
 
@@ -86,7 +86,7 @@ export function exchangeH1(
   message: IncomingMessage,
   target: ServerResponse,
   identity: User | undefined,
-  endless: EndlessAnswers,
+  endless: StreamingResponses,
 ): void {
   message.on('error', ignore);
   target.on('error', ignore);
@@ -100,8 +100,8 @@ export function exchangeH1(
       .then((response) => whenSent(response, respond(message, target, response, endless)))
       .catch(() => target.destroy()); // A proxied pod may send a response that is not valid HTTP.
   };
-  if (isPassedOn(core, message.url as string)) return handle(undefined, liveRequest(message, target));
-  if (announcesTooMuch(message.headers['content-length'])) return refuse(tooLargeError());
+  if (isProxied(core, message.url as string)) return handle(undefined, liveRequest(message, target));
+  if (exceedsBodyLimit(message.headers['content-length'])) return refuse(tooLargeError());
   if (message.method === 'GET' || message.method === 'HEAD') {
     message.resume();
     return handle(undefined);

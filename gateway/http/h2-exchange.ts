@@ -9,11 +9,11 @@ import type { ApiResponse, LiveRequest, RequestHandler, RequestHeaders } from '.
 import { CHUNK_BYTES, errorResponse } from '../respond.js';
 import { MethodNotAllowedError } from '../http-errors.js';
 import { auditIdOf } from './audit-id.js';
-import type { EndlessAnswers } from './endless-answers.js';
-import { byteLength, longAnswers, whenSent } from './long-answers.js';
+import type { StreamingResponses } from './streaming-responses.js';
+import { byteLength, largeResponses, whenSent } from './large-responses.js';
 import { OverdueBodies } from './overdue-bodies.js';
 import { PacedStarts } from './paced-starts.js';
-import { announcesTooMuch, isPassedOn, readBody, tooLargeError } from './request-body.js';
+import { exceedsBodyLimit, isProxied, readBody, tooLargeError } from './request-body.js';
 import { wantsGzip } from './wants-gzip.js';
 import { WritableSink } from './writable-sink.js';
 
@@ -45,7 +45,7 @@ function respond(
   stream: ServerHttp2Stream,
   request: IncomingHttpHeaders,
   answer: ApiResponse,
-  endless?: EndlessAnswers,
+  endless?: StreamingResponses,
 ): Promise<void> | undefined {
   // The client has disconnected. A streamed response must still run, so that it sees the closed sink and cleans up.
   if (stream.destroyed) {
@@ -53,7 +53,7 @@ function respond(
     return undefined;
   }
   if (stream.headersSent) return undefined;
-  const response = longAnswers.admitted(answer);
+  const response = largeResponses.admitted(answer);
   const headers = headersOf(response, request);
   if (response.run) {
     stream.respond(headers);
@@ -69,12 +69,12 @@ function respond(
   } else if (wantsGzip(request['accept-encoding'], length, response.headers)) {
     headers.push('content-encoding', 'gzip', 'vary', 'Accept-Encoding');
     stream.respond(headers);
-    return longAnswers.send(stream, body, true);
+    return largeResponses.send(stream, body, true);
   } else {
     headers.push('content-length', String(length));
     stream.respond(headers);
     if (length <= CHUNK_BYTES) stream.end(body instanceof Uint8Array ? body : Buffer.concat(body as Uint8Array[]));
-    else return longAnswers.send(stream, body);
+    else return largeResponses.send(stream, body);
   }
   return undefined;
 }
@@ -90,7 +90,7 @@ export function exchangeH2(
   headers: IncomingHttpHeaders,
   flags: number,
   identity: User | undefined,
-  endless: EndlessAnswers,
+  endless: StreamingResponses,
 ): void {
   stream.on('error', ignore); // The client disconnected or violated the protocol, and http2 has closed the stream.
   // CONNECT requests have no path.
@@ -110,9 +110,9 @@ export function exchangeH2(
     );
   };
   const isWhole = (flags & END_STREAM) !== 0;
-  if (isPassedOn(core, headers[':path'] as string)) return handle(undefined, liveRequest(stream, isWhole));
+  if (isProxied(core, headers[':path'] as string)) return handle(undefined, liveRequest(stream, isWhole));
   if (isWhole) return handle(undefined);
-  if (announcesTooMuch(headers['content-length'])) return refuse(stream, headers, tooLargeError());
+  if (exceedsBodyLimit(headers['content-length'])) return refuse(stream, headers, tooLargeError());
   const open = overdue.begin(stream);
   readBody(stream, (error, body) => {
     overdue.end(open);

@@ -9,12 +9,12 @@ import {
 } from 'node:http2';
 import type { AddressInfo, Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import { isSignedByOneOf, losesAuthority } from '../access/kept-authority.js';
+import { isSignedByOneOf, removesTrustedCa } from '../access/stored-ca.js';
 import type { ProxyClient, TrustedProxies } from '../access/trusted-proxies.js';
 import type { User } from '../access/user.js';
 import type { RequestHandler } from '../api-request.js';
 import { identityOf } from './client-identity.js';
-import { EndlessAnswers } from './endless-answers.js';
+import { StreamingResponses } from './streaming-responses.js';
 import { exchangeH1, upgradeH1 } from './h1-exchange.js';
 import { exchangeH2 } from './h2-exchange.js';
 import { withOwnLines } from './header-lines.js';
@@ -100,7 +100,7 @@ export class HttpsServer {
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #identities = new WeakMap<object, User | ProxyClient>();
   #tls: TlsFiles;
-  readonly #endless = new EndlessAnswers();
+  readonly #endless = new StreamingResponses();
   /** HTTP/1.1 connections that have a request in progress or have been upgraded. */
   readonly #busy = new Map<object, ServerResponse | undefined>();
   /** All TCP connections, including those that never completed the TLS handshake. */
@@ -155,7 +155,7 @@ export class HttpsServer {
    * longer trusted, because that CA's key may have been stolen.
    */
   renew(tls: TlsFiles): void {
-    const isNarrower = losesAuthority(this.#tls.caPem, tls.caPem);
+    const isNarrower = removesTrustedCa(this.#tls.caPem, tls.caPem);
     this.#tls = tls;
     this.#server.setSecureContext(contextOf(tls));
     for (const socket of isNarrower ? this.#sockets : []) {

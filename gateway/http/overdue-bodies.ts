@@ -20,7 +20,7 @@ export interface OpenBody<Source> {
 export class OverdueBodies<Source extends object> {
   #first: OpenBody<Source> | undefined;
   #last: OpenBody<Source> | undefined;
-  #looks = 0;
+  #checks = 0;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -30,11 +30,11 @@ export class OverdueBodies<Source extends object> {
 
   /** Returns the handle to pass to `end`. */
   begin(source: Source): OpenBody<Source> {
-    const body: OpenBody<Source> = { source, begun: this.#looks, before: this.#last, after: undefined, isOpen: true };
+    const body: OpenBody<Source> = { source, begun: this.#checks, before: this.#last, after: undefined, isOpen: true };
     if (this.#last) this.#last.after = body;
     else this.#first = body;
     this.#last = body;
-    this.#timer ??= setInterval(() => this.#look(), this.lookMs).unref();
+    this.#timer ??= setInterval(() => this.#check(), this.lookMs).unref();
     return body;
   }
 
@@ -49,9 +49,9 @@ export class OverdueBodies<Source extends object> {
     else this.#last = before;
   }
 
-  #look(): void {
-    this.#looks++;
-    for (let body = this.#first; body && this.#looks - body.begun > LOOKS_MAX; body = this.#first) {
+  #check(): void {
+    this.#checks++;
+    for (let body = this.#first; body && this.#checks - body.begun > LOOKS_MAX; body = this.#first) {
       this.end(body);
       this.onOverdue(body.source);
     }

@@ -15,7 +15,7 @@ let unfinishedBytes = 0;
  * Whether a request is proxied to a pod, service, node or aggregated API. Its body is streamed and has no size limit,
  * since only a few chunks are in memory at a time.
  */
-export const isPassedOn = (core: Pick<RequestHandler, 'isPassedOn'>, target: string): boolean =>
+export const isProxied = (core: Pick<RequestHandler, 'isPassedOn'>, target: string): boolean =>
   (target.includes('/proxy') && parseResourcePath(splitTarget(target).path)?.subresource === 'proxy') ||
   core.isPassedOn?.(target) === true;
 
@@ -26,7 +26,7 @@ export function tooLargeError(): RequestEntityTooLargeError {
 }
 
 /** Whether Content-Length already exceeds the limit. */
-export function announcesTooMuch(contentLength: string | undefined): boolean {
+export function exceedsBodyLimit(contentLength: string | undefined): boolean {
   return contentLength !== undefined && Number(contentLength) > BODY_BYTES_MAX;
 }
 

@@ -9,7 +9,7 @@ const VERSION_WAIT_MS = 3000;
 export const TOO_OLD = 'The resourceVersion for the provided list is too old.';
 
 /** Kubernetes' message for a malformed resourceVersion. */
-export function unreadable(text: string): string {
+export function malformedVersionMessage(text: string): string {
   const shown = JSON.stringify(text);
   return `resourceVersion: Invalid value: ${shown}: strconv.ParseUint: parsing ${shown}: invalid syntax`;
 }
@@ -28,7 +28,7 @@ function tooLarge(asked: string, current: string): TimeoutError {
  */
 export async function waitForKnown(cache: ResourceCache, text: string): Promise<ResourceVersion> {
   const version = decodeResourceVersion(text);
-  if (!version) throw new BadRequestError(unreadable(text));
+  if (!version) throw new BadRequestError(malformedVersionMessage(text));
   const isAhead =
     version.storeGeneration > cache.storeGeneration ||
     (version.storeGeneration === cache.storeGeneration && version.revision > cache.revision);

@@ -19,11 +19,14 @@ import type { ApiRequest, ApiResponse, RequestHandler } from '../api-request.js'
 import { MethodNotAllowedError, NotImplementedError } from '../http-errors.js';
 import type { UpgradeSubresource } from '../pod-ports.js';
 import { Query } from '../query.js';
-import type { GatewayParts } from '../resource-call.js';
+import type { GatewayDependencies } from '../resource-call.js';
 import { textResponse } from '../respond.js';
 import { accessTo, subresourcesOf } from './node-access.js';
 
-type NodeServerParts = Pick<GatewayParts, 'accessLease' | 'authorizer' | 'caches' | 'logger' | 'podStreams' | 'proxy'>;
+type NodeServerParts = Pick<
+  GatewayDependencies,
+  'accessLease' | 'authorizer' | 'caches' | 'logger' | 'podStreams' | 'proxy'
+>;
 
 const STREAMS: Readonly<Record<string, UpgradeSubresource>> = {
   attach: 'attach',

@@ -15,7 +15,7 @@ import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { gatewayApiNames } from './gateway-api-names.js';
 
-export interface OfferedParts {
+export interface OfferedTypesDependencies {
   readonly catalog: KindCatalog;
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;
@@ -36,7 +36,7 @@ const isOurs = ({ metadata: { annotations = {} } }: KubeObject): boolean =>
 export class OfferedTypes {
   #defining: Promise<void> | undefined;
 
-  constructor(private readonly parts: OfferedParts) {
+  constructor(private readonly parts: OfferedTypesDependencies) {
     parts.catalog.offer((defined) => this.#missing(defined).flatMap(customKinds));
   }
 

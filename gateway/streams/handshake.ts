@@ -27,7 +27,7 @@ export function upgradeKindOf(request: ApiRequest): UpgradeKind {
   );
 }
 
-function refusal(client: readonly string[], server: readonly string[]): StatusError {
+function negotiationError(client: readonly string[], server: readonly string[]): StatusError {
   const list = (names: readonly string[]) => `[${names.join(' ')}]`;
   return new StatusError(
     403,
@@ -44,7 +44,7 @@ export function chooseProtocol(request: ApiRequest, kind: UpgradeKind, served: r
   const offered = tokensOf(request, kind === 'spdy' ? protocolHeader : 'sec-websocket-protocol');
   if (offered.length === 0) return '';
   const chosen = offered.find((name) => served.includes(name));
-  if (chosen === undefined) throw refusal(offered, served);
+  if (chosen === undefined) throw negotiationError(offered, served);
   return chosen;
 }
 

@@ -11,7 +11,7 @@ export interface KeepAlivePeer {
 
 export class KeepAlive {
   #unanswered = 0;
-  #hasSaid = false;
+  #hasSent = false;
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -25,7 +25,7 @@ export class KeepAlive {
   /** Call whenever anything is received. */
   heard(): void {
     this.#unanswered = 0;
-    this.#hasSaid = false;
+    this.#hasSent = false;
   }
 
   /**
@@ -33,7 +33,7 @@ export class KeepAlive {
    * again. Meanwhile, detecting a dead connection is left to TCP.
    */
   said(): void {
-    this.#hasSaid = true;
+    this.#hasSent = true;
   }
 
   stop(): void {
@@ -47,7 +47,7 @@ export class KeepAlive {
 
   #tick(): void {
     if (this.#isStopped) return;
-    if (this.#hasSaid || !this.peer.isReading()) this.#unanswered = 0;
+    if (this.#hasSent || !this.peer.isReading()) this.#unanswered = 0;
     if (this.#unanswered >= streamLimits.pingsUnansweredMax) {
       this.stop();
       this.peer.onVanished();

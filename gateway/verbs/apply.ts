@@ -5,7 +5,7 @@ import { scaleSchema } from '../../schemas/kinds/scale.js';
 import type { Written, WriteTarget } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
 import { keyOfCall, type ResourceCall } from '../resource-call.js';
-import { whyNoCreation } from './creation-right.js';
+import { checkCreatePermission } from './create-permission.js';
 import { checkReplacement } from './object-identity.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
 import { negotiateWrite, writtenResponse } from './written-response.js';
@@ -32,7 +32,7 @@ export async function applyTo(call: ResourceCall, target: WriteTarget): Promise<
     target,
     ...(call.isTakeover && { isTakeover: true }),
   } as const;
-  const why = target === '' ? await whyNoCreation(call) : undefined;
+  const why = target === '' ? await checkCreatePermission(call) : undefined;
   return call.client.patch(call.definition.type, keyOfCall(call), message, { whyNoCreation: why });
 }
 

@@ -2,10 +2,10 @@
 import { NotFoundError } from '../../schemas/errors.js';
 import { componentStatuses } from '../../schemas/kinds/core/component-status.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { negotiate } from '../negotiation.js';
 import { aboutCall, type ResourceCall } from '../resource-call.js';
-import { OBJECT_SHAPES, shaped } from './get.js';
+import { OBJECT_SHAPES, shapeEntry } from './get.js';
 import { LIST_SHAPES, listBody } from './list.js';
 import { listOptionsOf } from '../lists/list-options.js';
 import { unstoredEntry } from './unstored-entry.js';
@@ -16,12 +16,12 @@ export async function getComponentStatus(call: ResourceCall): Promise<ApiRespons
   const negotiated = negotiate(call.request, call.query.get('pretty'), OBJECT_SHAPES);
   const entry = entries.find(({ name }) => name === call.path.name);
   if (!entry) throw new NotFoundError(aboutCall(call));
-  return encoded(200, shaped(call, entry, negotiated), negotiated);
+  return encodeResponse(200, shapeEntry(call, entry, negotiated), negotiated);
 }
 
 export async function listComponentStatuses(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiate(call.request, call.query.get('pretty'), LIST_SHAPES);
   const { selection } = listOptionsOf(call);
   const chosen = entries.filter((entry) => selection.matches(entry));
-  return encoded(200, listBody(call, chosen, '{}', negotiated), negotiated);
+  return encodeResponse(200, listBody(call, chosen, '{}', negotiated), negotiated);
 }

@@ -3,7 +3,7 @@ import { ConflictError, NotFoundError } from '../../schemas/errors.js';
 import type { Delete } from '../../schemas/messages/resource.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { negotiate } from '../negotiation.js';
 import { cacheOf, type ResourceCall } from '../resource-call.js';
 import { deleteOptionsOf, messageOf } from './delete-options.js';
@@ -33,5 +33,5 @@ export async function deleteCollection(call: ResourceCall): Promise<ApiResponse>
   for (let at = 0; at < entries.length; at += IN_FLIGHT_MAX) {
     await Promise.all(entries.slice(at, at + IN_FLIGHT_MAX).map((entry) => deleteEntry(call, entry, message)));
   }
-  return encoded(200, listBody(call, entries, listMetadata(listed, options), negotiated), negotiated);
+  return encodeResponse(200, listBody(call, entries, listMetadata(listed, options), negotiated), negotiated);
 }

@@ -3,10 +3,10 @@ import type { Status } from '../../schemas/errors.js';
 import { RETURNS_DELETED_OBJECT } from '../../schemas/meta/delete-responses.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { keyOfCall, type ResourceCall } from '../resource-call.js';
 import { deleteOptionsOf, messageOf } from './delete-options.js';
-import { negotiateWrite, warned, writtenResponse } from './written-response.js';
+import { negotiateWrite, withWriteWarnings, writtenResponse } from './written-response.js';
 
 function successStatus({ definition, path }: ResourceCall, { stored }: Written): Status {
   const { group, plural } = definition;
@@ -31,6 +31,6 @@ export async function deleteOne(call: ResourceCall): Promise<ApiResponse> {
   if (written.result === 'terminating' || written.result === 'unchanged')
     return writtenResponse(call, options.orphanDependents === false ? 202 : 200, written, negotiated);
   if (RETURNS_DELETED_OBJECT.has(call.definition.type)) return writtenResponse(call, 200, written, negotiated);
-  const status = Buffer.from(`${JSON.stringify(successStatus(call, warned(call, written)))}\n`);
-  return encoded(200, status, { ...negotiated, shape: 'object' });
+  const status = Buffer.from(`${JSON.stringify(successStatus(call, withWriteWarnings(call, written)))}\n`);
+  return encodeResponse(200, status, { ...negotiated, shape: 'object' });
 }

@@ -2,7 +2,7 @@
 import { NotFoundError } from '../../schemas/errors.js';
 import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { type Negotiated, negotiate, type Shape } from '../negotiation.js';
 import { aboutCall, cacheOf, keyOfCall, type ResourceCall } from '../resource-call.js';
 import { columnDefinitions, partialEntry, tableHead, tableRow, type TableView } from '../table.js';
@@ -29,7 +29,7 @@ function presentIn(cache: ResourceCache, call: ResourceCall): CacheEntry {
 }
 
 /** The JSON of an object in the negotiated shape. */
-export function shaped(
+export function shapeEntry(
   call: ResourceCall,
   entry: Pick<CacheEntry, 'bytes' | 'object' | 'resourceVersion'>,
   { shape, metaVersion }: Negotiated,
@@ -44,7 +44,7 @@ export function shaped(
 
 export function get(call: ResourceCall): ApiResponse | Promise<ApiResponse> {
   const negotiated = negotiate(call.request, call.query.get('pretty'), OBJECT_SHAPES);
-  const answer = (entry: CacheEntry) => encoded(200, shaped(call, entry, negotiated), negotiated);
+  const answer = (entry: CacheEntry) => encodeResponse(200, shapeEntry(call, entry, negotiated), negotiated);
   const found = readEntry(call);
   return found instanceof Promise ? found.then(answer) : answer(found);
 }

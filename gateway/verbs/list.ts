@@ -4,7 +4,7 @@ import { api as limits } from '../../schemas/limits.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { CacheEntry, Page, PageQuery, ResourceCache } from '../../runtime/views/resource-cache.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { type Negotiated, negotiate, type Shape } from '../negotiation.js';
 import { cacheOf, type ResourceCall } from '../resource-call.js';
@@ -12,7 +12,7 @@ import { ChunkWriter } from '../respond.js';
 import { columnDefinitions, partialEntry, tableHead, tableRow } from '../table.js';
 import { ContinueExpiredError, decodeContinue, encodeContinue } from './continue-token.js';
 import { includeObjectOf, type ListOptions, listOptionsOf } from '../lists/list-options.js';
-import { TOO_OLD, unreadable, waitForKnown, waitForVersion } from '../lists/resource-version.js';
+import { TOO_OLD, malformedVersionMessage, waitForKnown, waitForVersion } from '../lists/resource-version.js';
 
 export const LIST_SHAPES: readonly Shape[] = ['object', 'table', 'partialList'];
 
@@ -87,7 +87,8 @@ export async function pageOf(cache: ResourceCache, options: ListOptions): Promis
     await waitForVersion(cache, version);
     return pageNow(cache, options);
   }
-  if (!decodeResourceVersion(version)) throw new BadRequestError(`invalid resource version: ${unreadable(version)}`);
+  if (!decodeResourceVersion(version))
+    throw new BadRequestError(`invalid resource version: ${malformedVersionMessage(version)}`);
   await waitForKnown(cache, version);
   const isExact = match === 'Exact' || (match === '' && options.limit > 0);
   if (!isExact) return pageNow(cache, options);
@@ -153,5 +154,5 @@ export async function list(call: ResourceCall): Promise<ApiResponse> {
   const options = listOptionsOf(call);
   const listed = await pageOf(await cacheOf(call), options);
   const { entries } = listed.page;
-  return encoded(200, listBody(call, entries, listMetadata(listed, options), negotiated), negotiated);
+  return encodeResponse(200, listBody(call, entries, listMetadata(listed, options), negotiated), negotiated);
 }

@@ -4,9 +4,9 @@ import type { ApiResponse } from '../api-request.js';
 import { NotImplementedError } from '../http-errors.js';
 import type { PodStreamCall, UpgradeSubresource } from '../pod-ports.js';
 import type { ResourceCall, UpgradeVerb } from '../resource-call.js';
-import { admitted } from './admitted.js';
+import { admitUnstored } from './admit-unstored.js';
 import { connectOptions } from './connect-options.js';
-import { whyNoCreation } from './creation-right.js';
+import { checkCreatePermission } from './create-permission.js';
 import { readEntry } from './get.js';
 
 const CONNECT_KINDS = {
@@ -31,9 +31,10 @@ export const podUpgrade =
     const { podStreams } = call.parts;
     if (!podStreams) throw new NotImplementedError(`${subresource} is not supported by this server`);
     // A WebSocket starts with a GET, but read-only users must not run commands, so `create` is required too.
-    const why = subresource === 'log' ? undefined : await whyNoCreation(call);
+    const why = subresource === 'log' ? undefined : await checkCreatePermission(call);
     if (why) throw why;
-    if (subresource !== 'log') await admitted(call, 'CONNECT', connectOptions(CONNECT_KINDS[subresource], call.query));
+    if (subresource !== 'log')
+      await admitUnstored(call, 'CONNECT', connectOptions(CONNECT_KINDS[subresource], call.query));
     await podStreams.upgrade(subresource, await podStreamCall(call), socket, head);
   };
 

@@ -1,12 +1,12 @@
 /** Finds the target of a proxy request: a node, a pod, or one of the pods behind a service. */
 import { BadRequestError, NotFoundError, StatusError } from '../../schemas/errors.js';
 import { keyOf, type Node, type Pod, type Service } from '../../schemas/meta/object.js';
-import { endpointsOf, podPort, type ServicePort } from '../../runtime/services/endpoints.js';
+import { endpointsOf, podDestination, type ServicePort } from '../../runtime/services/endpoints.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import type { ProxyTarget } from '../proxy-port.js';
 import type { ResourceCall } from '../resource-call.js';
 
-interface Asked {
+interface ProxyPath {
   readonly isTls: boolean;
   readonly name: string;
   /** A number, a name, or ''. */
@@ -17,7 +17,7 @@ interface Asked {
 const AGENT_PORT = 10250;
 
 /** `name`, `name:port` or `scheme:name:port`. Throws BadRequestError. */
-function askedOf({ definition, path }: ResourceCall): Asked {
+function parseProxyPath({ definition, path }: ResourceCall): ProxyPath {
   const parts = (path.name as string).split(':');
   const [scheme, name, port] = parts.length === 3 ? parts : ['', parts[0], parts[1] ?? ''];
   if (parts.length <= 3 && name && (scheme === '' || scheme === 'http' || scheme === 'https'))
@@ -46,7 +46,7 @@ function portNumber(text: string): number {
 /** Throws BadRequestError for a pod without an address. */
 function podTarget(pod: CacheEntry, port: number, isTls: boolean): ProxyTarget {
   const ip = (pod.object as Pod).status?.podIP;
-  const way = podPort(pod, port);
+  const way = podDestination(pod, port);
   if (!ip || !way) throw new BadRequestError('address not allowed');
   return { ...way, isTls, host: `${ip.includes(':') ? `[${ip}]` : ip}:${port}` };
 }
@@ -55,7 +55,7 @@ const firstPort = ({ spec }: Pod): number | undefined =>
   spec.containers.find(({ ports }) => ports?.length)?.ports?.[0]?.containerPort;
 
 async function ofPod(call: ResourceCall): Promise<ProxyTarget> {
-  const { isTls, name, port } = askedOf(call);
+  const { isTls, name, port } = parseProxyPath(call);
   const entry = await objectOf(call, name);
   const chosen = port === '' ? (firstPort(entry.object as Pod) ?? (isTls ? 443 : 80)) : portNumber(port);
   return podTarget(entry, chosen, isTls);
@@ -63,7 +63,7 @@ async function ofPod(call: ResourceCall): Promise<ProxyTarget> {
 
 /** Targets the agent's kubelet API, unless the request names another port of the node. */
 async function ofNode(call: ResourceCall): Promise<ProxyTarget> {
-  const { isTls, name, port } = askedOf(call);
+  const { isTls, name, port } = parseProxyPath(call);
   const { status } = (await objectOf(call, name)).object as Node;
   const own = status?.daemonEndpoints?.kubeletEndpoint?.Port || AGENT_PORT;
   const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? name;
@@ -76,7 +76,7 @@ async function ofNode(call: ResourceCall): Promise<ProxyTarget> {
 const unavailable = (message: string) => new StatusError(503, 'ServiceUnavailable', message);
 
 /** Finds a service port by number or by name. */
-function servicePort({ spec }: Service, { name, port }: Asked): ServicePort | undefined {
+function servicePort({ spec }: Service, { name, port }: ProxyPath): ServicePort | undefined {
   const ports = spec?.ports ?? [];
   if (!/^\d+$/.test(port)) return ports.find((candidate) => (candidate.name ?? '') === port);
   const found = ports.find((candidate) => candidate.port === Number(port));
@@ -85,7 +85,7 @@ function servicePort({ spec }: Service, { name, port }: Asked): ServicePort | un
 }
 
 async function ofService(call: ResourceCall): Promise<ProxyTarget> {
-  const asked = askedOf(call);
+  const asked = parseProxyPath(call);
   const service = (await objectOf(call, asked.name, /^\d+$/.test(asked.port) ? 'services' : 'endpoints'))
     .object as Service;
   const port = servicePort(service, asked);

@@ -6,7 +6,7 @@ import { NotImplementedError } from '../http-errors.js';
 import type { ProxyCall, RequestProxy } from '../proxy-port.js';
 import { splitTarget } from '../query.js';
 import type { ResourceCall } from '../resource-call.js';
-import { admitted } from './admitted.js';
+import { admitUnstored } from './admit-unstored.js';
 import { proxyTargetOf } from './proxy-target.js';
 
 function proxyOf({ parts }: ResourceCall): RequestProxy {
@@ -19,7 +19,7 @@ async function proxyCallOf(call: ResourceCall): Promise<ProxyCall> {
   const { request, path, definition } = call;
   const { rest } = path;
   const below = rest === undefined ? {} : { path: `/${decoded(rest)}` };
-  await admitted(call, 'CONNECT', { kind: `${definition.kind}ProxyOptions`, apiVersion: 'v1', ...below });
+  await admitUnstored(call, 'CONNECT', { kind: `${definition.kind}ProxyOptions`, apiVersion: 'v1', ...below });
   const { path: whole, query } = splitTarget(request.target);
   const prefix = rest === undefined ? whole : whole.slice(0, -rest.length - 1);
   const asked = `/${rest ?? ''}${query === '' ? '' : `?${query}`}`;
@@ -33,13 +33,13 @@ function toRoot({ request, path }: ResourceCall): ApiResponse | undefined {
   return { status: 301, headers: { location: `${whole}/${query === '' ? '' : `?${query}`}` }, body: new Uint8Array() };
 }
 
-export async function passOn(call: ResourceCall): Promise<ApiResponse> {
+export async function proxyRequest(call: ResourceCall): Promise<ApiResponse> {
   const proxy = proxyOf(call);
   const next = await proxyCallOf(call);
   return toRoot(call) ?? proxy.pass(next);
 }
 
-export async function passUpgradeOn(call: ResourceCall, socket: Duplex, head: Uint8Array): Promise<void> {
+export async function proxyUpgrade(call: ResourceCall, socket: Duplex, head: Uint8Array): Promise<void> {
   const proxy = proxyOf(call);
   await proxy.upgrade(await proxyCallOf(call), socket, head);
 }

@@ -6,10 +6,10 @@ import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { negotiate } from '../negotiation.js';
 import { aboutCall, type ResourceCall } from '../resource-call.js';
-import { OBJECT_SHAPES, shaped } from './get.js';
+import { OBJECT_SHAPES, shapeEntry } from './get.js';
 import { LIST_SHAPES, listBody } from './list.js';
 import { listOptionsOf } from '../lists/list-options.js';
 import { unstoredEntry } from './unstored-entry.js';
@@ -65,7 +65,7 @@ const getOf =
     const found = (await entriesOf(call, what)).get(keyOf(namespace, name));
     const [entry] = found ? await measured(call, what, [found]) : [];
     if (!entry) throw new NotFoundError(aboutCall(call));
-    return encoded(200, shaped(call, entry, negotiated), negotiated);
+    return encodeResponse(200, shapeEntry(call, entry, negotiated), negotiated);
   };
 
 const listOf =
@@ -79,7 +79,7 @@ const listOf =
       what,
       listed.filter((entry) => selection.matches(entry)),
     );
-    return encoded(200, listBody(call, entries, '{}', negotiated), negotiated);
+    return encodeResponse(200, listBody(call, entries, '{}', negotiated), negotiated);
   };
 
 export const nodeMetricsVerbs = { get: getOf(NODES), list: listOf(NODES) };

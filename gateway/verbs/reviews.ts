@@ -7,11 +7,11 @@ import { BadRequestError, InvalidError } from '../../schemas/errors.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { User } from '../access/user.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { negotiate } from '../negotiation.js';
 import { decodeBody } from '../request-body.js';
 import type { ResourceCall, Verb } from '../resource-call.js';
-import { admitted } from './admitted.js';
+import { admitUnstored } from './admit-unstored.js';
 import { placeNewObject } from './object-identity.js';
 import { reviewedSelectors } from './reviewed-selectors.js';
 import { writeOptionsOf } from './write-options.js';
@@ -96,9 +96,9 @@ async function answerReview(call: ResourceCall): Promise<ApiResponse> {
   placeNewObject(call, object);
   const errors = definition.validate(object);
   if (errors.length > 0) throw new InvalidError({ ...definition, name: '' }, errors);
-  const review = await admitted(call, 'CREATE', object);
+  const review = await admitUnstored(call, 'CREATE', object);
   const answer = await ANSWERS[definition.kind]?.(call, review);
-  return encoded(201, Buffer.from(JSON.stringify(answer)), negotiated);
+  return encodeResponse(201, Buffer.from(JSON.stringify(answer)), negotiated);
 }
 
 /** Returns the create verb of a review kind, or undefined for other kinds. */

@@ -4,17 +4,17 @@ import { scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import { scaleView } from '../../schemas/kinds/scale.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { negotiate } from '../negotiation.js';
 import { decodeBody, mediaTypeOf } from '../request-body.js';
 import type { ResourceCall } from '../resource-call.js';
 import { checkReplacement } from './object-identity.js';
-import { OBJECT_SHAPES, readEntry, shaped } from './get.js';
+import { OBJECT_SHAPES, readEntry, shapeEntry } from './get.js';
 import { applyTo } from './apply.js';
 import { patchTo } from './patch.js';
 import { preconditionsOf } from './update.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
-import { warned } from './written-response.js';
+import { withWriteWarnings } from './written-response.js';
 
 const SCHEMA = 'io.k8s.api.autoscaling.v1.Scale';
 
@@ -23,7 +23,7 @@ async function respond(call: ResourceCall, { object }: { readonly object: KubeOb
   const scale = scaleOfKind(object, call.definition);
   const { resourceVersion } = scale.metadata;
   const entry = { object: scale, bytes: Buffer.from(JSON.stringify(scale)), resourceVersion };
-  return encoded(200, shaped(call, entry, negotiated, scaleView), negotiated);
+  return encodeResponse(200, shapeEntry(call, entry, negotiated, scaleView), negotiated);
 }
 
 export async function getScale(call: ResourceCall): Promise<ApiResponse> {
@@ -40,10 +40,10 @@ export async function updateScale(call: ResourceCall): Promise<ApiResponse> {
     target: 'scale',
     preconditions: preconditionsOf(scale),
   });
-  return respond(call, warned(call, written).stored);
+  return respond(call, withWriteWarnings(call, written).stored);
 }
 
 export async function patchScale(call: ResourceCall): Promise<ApiResponse> {
   const written = await (mediaTypeOf(call.request) === APPLY ? applyTo(call, 'scale') : patchTo(call, 'scale'));
-  return respond(call, warned(call, written).stored);
+  return respond(call, withWriteWarnings(call, written).stored);
 }

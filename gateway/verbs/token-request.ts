@@ -10,7 +10,7 @@ import { decodeBody } from '../request-body.js';
 import type { ResourceCall } from '../resource-call.js';
 import { jsonResponse } from '../respond.js';
 import { type BoundObjects, boundObjects, type Identity, type ObjectReference } from './bound-objects.js';
-import { admitted } from './admitted.js';
+import { admitUnstored } from './admit-unstored.js';
 import { readEntry } from './get.js';
 import { writeOptionsOf } from './write-options.js';
 
@@ -108,7 +108,7 @@ export async function requestToken(call: ResourceCall): Promise<ApiResponse> {
   const { fieldValidation } = writeOptionsOf(call.query, 'CreateOptions');
   const sent = decodeBody(call, SCHEMA, fieldValidation);
   checkRequest(call, sent as TokenRequest);
-  const request = (await admitted(call, 'CREATE', sent)) as TokenRequest;
+  const request = (await admitUnstored(call, 'CREATE', sent)) as TokenRequest;
   checkRequest(call, request);
   const { audiences, boundObjectRef } = request.spec ?? {};
   const expirationSeconds = grantedSeconds(call, request.spec?.expirationSeconds ?? SECONDS_DEFAULT, tokens.secondsMax);

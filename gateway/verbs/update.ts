@@ -7,7 +7,7 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ApiResponse } from '../api-request.js';
 import { decodeBody } from '../request-body.js';
 import { aboutCall, type ResourceCall } from '../resource-call.js';
-import { whyNoCreation } from './creation-right.js';
+import { checkCreatePermission } from './create-permission.js';
 import { checkReplacement } from './object-identity.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
 import { negotiateWrite, writtenResponse } from './written-response.js';
@@ -64,7 +64,7 @@ export async function updateAs(call: ResourceCall, target: WriteTarget): Promise
     preconditions,
     ...(call.isTakeover && { isTakeover: true }),
     ...(mayCreate && preconditions.uid === undefined
-      ? { createUid: call.parts.random.uuid(), whyNoCreation: await whyNoCreation(call) }
+      ? { createUid: call.parts.random.uuid(), whyNoCreation: await checkCreatePermission(call) }
       : {}),
   });
   return writtenResponse(call, written.result === 'created' ? 201 : 200, written, negotiated);

@@ -22,7 +22,7 @@ import { list } from './list.js';
 import { patch, patchAs } from './patch.js';
 import { explainPlacement } from './placement.js';
 import { podLog, podUpgrade, upgradeRequired } from './pod-streams.js';
-import { passOn, passUpgradeOn } from './proxy.js';
+import { proxyRequest, proxyUpgrade } from './proxy.js';
 import { nodeMetricsVerbs, podMetricsVerbs } from './resource-metrics.js';
 import { reviewVerb } from './reviews.js';
 import { getScale, patchScale, updateScale } from './scale.js';
@@ -77,7 +77,7 @@ const SUBRESOURCES: Readonly<Record<string, Readonly<Record<string, Verb>>>> = {
   exec: STREAM,
   attach: STREAM,
   portforward: STREAM,
-  proxy: { get: passOn, create: passOn, update: passOn, patch: passOn, delete: passOn },
+  proxy: { get: proxyRequest, create: proxyRequest, update: proxyRequest, patch: proxyRequest, delete: proxyRequest },
 };
 
 const UPGRADES: Readonly<Record<string, UpgradeVerb>> = {
@@ -85,7 +85,7 @@ const UPGRADES: Readonly<Record<string, UpgradeVerb>> = {
   exec: podUpgrade('exec'),
   attach: podUpgrade('attach'),
   portforward: podUpgrade('portforward'),
-  proxy: passUpgradeOn,
+  proxy: proxyUpgrade,
 };
 
 /** The verbs of resources that are never stored, keyed by resource type. Reviews are in reviews.ts. */

@@ -1,10 +1,10 @@
 /** Builds the responses to writes. */
 import type { Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
-import { encoded } from '../encode.js';
+import { encodeResponse } from '../encode.js';
 import { type Negotiated, negotiate } from '../negotiation.js';
 import type { ResourceCall } from '../resource-call.js';
-import { OBJECT_SHAPES, shaped } from './get.js';
+import { OBJECT_SHAPES, shapeEntry } from './get.js';
 
 /** Call before the write, so that a request that gets a 406 changes nothing. Throws NotAcceptableError. */
 export function negotiateWrite(call: ResourceCall): Negotiated {
@@ -12,7 +12,7 @@ export function negotiateWrite(call: ResourceCall): Negotiated {
 }
 
 /** Adds the write's warnings to the response. */
-export function warned(call: ResourceCall, written: Written): Written {
+export function withWriteWarnings(call: ResourceCall, written: Written): Written {
   for (const warning of written.warnings) call.warnings.push(warning);
   return written;
 }
@@ -24,5 +24,5 @@ export function writtenResponse(
   written: Written,
   negotiated: Negotiated,
 ): ApiResponse | Promise<ApiResponse> {
-  return encoded(status, shaped(call, warned(call, written).stored, negotiated), negotiated);
+  return encodeResponse(status, shapeEntry(call, withWriteWarnings(call, written).stored, negotiated), negotiated);
 }

@@ -10,7 +10,8 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Version } from './version.js';
 
 /** Conversion strategy None. */
-export const renamed: Convert = async (objects, apiVersion) => objects.map((object) => ({ ...object, apiVersion }));
+export const withApiVersion: Convert = async (objects, apiVersion) =>
+  objects.map((object) => ({ ...object, apiVersion }));
 
 export function customVersion(definition: KindDefinition, { stored }: CustomType, convert: Convert): Version {
   const converted = (objects: readonly KubeObject[], apiVersion: string) =>

@@ -101,7 +101,7 @@ class VersionContext implements ResourceContext {
     const message: Create | Replace = current
       ? { ...common, target, preconditions: { uid: current.uid, resourceVersion: current.resourceVersion } }
       : { ...common, namespaceUid, definitionUid };
-    const written = await this.#tell(current ? 'replace' : 'create', message);
+    const written = await this.#report(current ? 'replace' : 'create', message);
     this.answer = { ...written, stored: await this.asks.shown(written.stored) };
     return this.answer.stored as unknown as CacheEntry; // The rules use only the fields that both types have.
   }
@@ -114,7 +114,7 @@ class VersionContext implements ResourceContext {
   /** There is nothing to check, because the cache was refreshed before the attempt. */
   async check(): Promise<void> {}
 
-  async #tell(method: string, message: Create | Replace): Promise<Written> {
+  async #report(method: string, message: Create | Replace): Promise<Written> {
     try {
       return (await this.actors.ask({ ...this.asked, method, message, id: undefined })) as Written;
     } catch (error) {

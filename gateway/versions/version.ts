@@ -1,9 +1,9 @@
 /** A served version of a kind that differs from the stored form, with conversions for reads and writes. */
-import type { ShownVersion } from '../../runtime/views/converted-cache.js';
+import type { VersionConverter } from '../../runtime/views/converted-cache.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 
-export interface Version extends ShownVersion {
+export interface Version extends VersionConverter {
   /** Converts an object to its stored form. Rejects with the error to send to the client. */
   stored(object: KubeObject): Promise<KubeObject>;
   /** True if this version's validation is final, so that the actor stores the object without validating it again. */

@@ -7,8 +7,8 @@ import { webhookConversion } from '../../runtime/webhooks/webhook-conversion.js'
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { NotImplementedError } from '../http-errors.js';
-import type { GatewayParts, ResourceCall } from '../resource-call.js';
-import { asDefined, customVersion, renamed } from './custom-version.js';
+import type { GatewayDependencies, ResourceCall } from '../resource-call.js';
+import { asDefined, customVersion, withApiVersion } from './custom-version.js';
 import { builtInVersion, type Version } from './version.js';
 import { VersionAsks } from './version-asks.js';
 
@@ -26,7 +26,7 @@ export class Versions {
   /** Resolves to undefined if the stored objects need no conversion. */
   readonly #versions = new WeakMap<KindDefinition, Promise<Version | undefined>>();
 
-  constructor(private readonly parts: GatewayParts) {}
+  constructor(private readonly parts: GatewayDependencies) {}
 
   /**
    * Returns the call with the cache and client of its version. If conversion fails, rejects with the client's error.
@@ -56,7 +56,11 @@ export class Versions {
     const type = this.parts.catalog.customType(definition.type);
     if (!type || (definition === type.stored && (await this.#isAsStored(type)))) return undefined;
     const isByWebhook = type.definition.spec.conversion?.strategy === 'Webhook';
-    return customVersion(definition, type, isByWebhook ? webhookConversion(type.definition, this.parts) : renamed);
+    return customVersion(
+      definition,
+      type,
+      isByWebhook ? webhookConversion(type.definition, this.parts) : withApiVersion,
+    );
   }
 
   /**

@@ -2,7 +2,7 @@
 import { GoneError, ServiceUnavailableError, StatusError, TimeoutError } from '../../schemas/errors.js';
 import { encodeResourceVersion, type ResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { StoreAwayError } from '../../runtime/snapshots/snapshot-store.js';
+import { StoreUnavailableError } from '../../runtime/snapshots/snapshot-store.js';
 import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
 import type { ResponseSink, StreamResponse } from '../api-request.js';
 import { negotiateStream } from '../negotiation.js';
@@ -92,7 +92,8 @@ class WatchRun {
     return work.catch((error: unknown) => {
       // Close without an error, so that the client resumes: the events so far are valid, and the log is only
       // temporarily unreadable.
-      if (error instanceof StoreAwayError || error instanceof ServiceUnavailableError) return this.#watcher.end();
+      if (error instanceof StoreUnavailableError || error instanceof ServiceUnavailableError)
+        return this.#watcher.end();
       if (error instanceof StatusError) return this.#fail(error);
       this.#logger.error({ error, type: this.#cache.type }, 'watch failed unexpectedly');
       this.#fail(new GoneError('the watch could not be continued'));

@@ -1,5 +1,5 @@
 /** Computes the statuses of Gateway API objects. */
-import { EDGE_CONTROLLER } from '../../schemas/kinds/networking/default-ingress-class.js';
+import { INGRESS_PROXY_CONTROLLER } from '../../schemas/kinds/networking/default-ingress-class.js';
 import { type GatewayCondition, GATEWAY_GROUP, type ParentReference } from '../../schemas/messages/gateway-objects.js';
 import type { PolicyStatus } from './backend-policies.js';
 import type { GatewayPlan, OwnGateway, ParentStatus } from './gateway-plan.js';
@@ -235,7 +235,7 @@ export function routeStatus(
   stamp: StatusStamp,
 ): RouteStatus {
   const all = before?.parents ?? [];
-  const others = all.filter(({ controllerName }) => controllerName !== EDGE_CONTROLLER);
+  const others = all.filter(({ controllerName }) => controllerName !== INGRESS_PROXY_CONTROLLER);
   const isSame = (a: ParentReference, b: ParentReference) =>
     a.kind === b.kind &&
     a.name === b.name &&
@@ -243,10 +243,12 @@ export function routeStatus(
     a.sectionName === b.sectionName &&
     a.port === b.port;
   const ours = own.map(({ parentRef, conditions }) => {
-    const earlier = all.find((one) => one.controllerName === EDGE_CONTROLLER && isSame(one.parentRef, parentRef));
+    const earlier = all.find(
+      (one) => one.controllerName === INGRESS_PROXY_CONTROLLER && isSame(one.parentRef, parentRef),
+    );
     return {
       parentRef,
-      controllerName: EDGE_CONTROLLER,
+      controllerName: INGRESS_PROXY_CONTROLLER,
       conditions: mergeConditions(conditions, earlier?.conditions, stamp),
     };
   });
@@ -272,18 +274,18 @@ export function policyStatus(
   stamp: StatusStamp,
 ): StoredPolicyStatus {
   const all = before?.ancestors ?? [];
-  const others = all.filter(({ controllerName }) => controllerName !== EDGE_CONTROLLER);
+  const others = all.filter(({ controllerName }) => controllerName !== INGRESS_PROXY_CONTROLLER);
   const ours = gateways.toSorted().map((gateway) => {
     const [namespace = '', name = ''] = gateway.split('/');
     const earlier = all.find(
       (one) =>
-        one.controllerName === EDGE_CONTROLLER &&
+        one.controllerName === INGRESS_PROXY_CONTROLLER &&
         one.ancestorRef.name === name &&
         one.ancestorRef.namespace === namespace,
     );
     return {
       ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
-      controllerName: EDGE_CONTROLLER,
+      controllerName: INGRESS_PROXY_CONTROLLER,
       conditions: mergeConditions(conditions, earlier?.conditions, stamp),
     };
   });

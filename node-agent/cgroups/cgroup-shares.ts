@@ -5,14 +5,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { PodShare } from '../../schemas/kinds/pod/pod-share.js';
+import type { PodCgroupResources } from '../../schemas/kinds/pod/pod-cgroup-resources.js';
 import { podFolder } from './cgroup-paths.js';
 import { cpuQuotaOf, cpuSharesOf } from './cgroup-parent.js';
 
 /** `parent` is the CgroupParent of the pod's containers. */
 export interface PodCgroup {
   readonly parent: string;
-  readonly share: PodShare;
+  readonly share: PodCgroupResources;
 }
 
 const MOUNT = '/sys/fs/cgroup';
@@ -24,7 +24,7 @@ const UNBOUNDED_BYTES_MIN = 2 ** 62;
 type Settings = Readonly<Record<string, string>>;
 
 /** cgroup v1 has a separate hierarchy for each controller. */
-function legacySettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodShare): Settings {
+function legacySettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
   return {
     [`cpu${folder}/cpu.shares`]: String(cpuSharesOf(cpuMillis)),
     [`cpu${folder}/cpu.cfs_quota_us`]: String(cpuQuotaOf(cpuMillisMax ?? 0) ?? -1),
@@ -32,7 +32,7 @@ function legacySettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMa
   };
 }
 
-function unifiedSettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodShare): Settings {
+function unifiedSettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
   return {
     [`${folder}/cpu.weight`]: String(cpuWeightOf(cpuSharesOf(cpuMillis))),
     [`${folder}/cpu.max`]: `${cpuQuotaOf(cpuMillisMax ?? 0) ?? 'max'} ${PERIOD_MICROS}`,
@@ -59,16 +59,16 @@ function sharesOfWeight(weight: number): number {
  * skipped, because the pod may be terminating or on another machine. So are values that the kernel rejects, such as
  * less memory than is in use; each container also has its own limits.
  */
-export async function shareOut(pods: readonly PodCgroup[], mount = MOUNT): Promise<void> {
+export async function applyPodCgroups(pods: readonly PodCgroup[], mount = MOUNT): Promise<void> {
   const isUnified = existsSync(join(mount, 'cgroup.controllers'));
   const tiers = new Set<string>();
   for (const { parent, share } of pods) {
     const folder = podFolder(parent);
     await write(mount, isUnified ? unifiedSettings(folder, share) : legacySettings(folder, share));
-    if (isUnified) await killTogether(join(mount, folder));
+    if (isUnified) await enableGroupOomKill(join(mount, folder));
     tiers.add(dirname(folder));
   }
-  for (const tier of tiers) await weigh(mount, tier, isUnified);
+  for (const tier of tiers) await updateQosWeight(mount, tier, isUnified);
 }
 
 async function write(mount: string, settings: Settings): Promise<void> {
@@ -85,20 +85,20 @@ async function write(mount: string, settings: Settings): Promise<void> {
 /**
  * Makes the OOM killer kill a whole container rather than one process, since a partly killed application is of no use.
  */
-async function killTogether(folder: string): Promise<void> {
-  for (const name of foldersIn(folder)) await write(folder, { [`${name}/memory.oom.group`]: '1' });
+async function enableGroupOomKill(folder: string): Promise<void> {
+  for (const name of directoriesIn(folder)) await write(folder, { [`${name}/memory.oom.group`]: '1' });
 }
 
 /**
  * Sets a QoS class's weight from all pod cgroups that the kernel has in it, because other agents may have pods there
  * too.
  */
-async function weigh(mount: string, tier: string, isUnified: boolean): Promise<void> {
+async function updateQosWeight(mount: string, tier: string, isUnified: boolean): Promise<void> {
   const name = /(burstable|besteffort)(?:\.slice)?$/.exec(tier)?.[1];
   if (!name) return; // Guaranteed pods have no QoS cgroup.
   const [root, file] = isUnified ? [tier, 'cpu.weight'] : [`cpu${tier}`, 'cpu.shares'];
   let shares = 0;
-  for (const pod of name === 'burstable' ? foldersIn(join(mount, root)) : []) {
+  for (const pod of name === 'burstable' ? directoriesIn(join(mount, root)) : []) {
     const own = Number(textOf(join(mount, root, pod, file)));
     if (own > 0) shares += isUnified ? sharesOfWeight(own) : own;
   }
@@ -118,7 +118,7 @@ function textOf(file: string): string | undefined {
   }
 }
 
-function foldersIn(folder: string): readonly string[] {
+function directoriesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
   } catch {

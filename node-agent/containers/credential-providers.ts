@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
-import { fitOf, registryOf } from './registry-pattern.js';
+import { matchRegistryPattern, registryOf } from './registry-pattern.js';
 
 export interface CredentialProvider {
   /** The executable's absolute path. */
@@ -20,7 +20,7 @@ export interface CredentialProvider {
   readonly cacheMs: number;
 }
 
-interface Answer {
+interface ProviderResponse {
   readonly apiVersion?: string;
   readonly kind?: string;
   readonly cacheKeyType?: string;
@@ -32,9 +32,9 @@ interface Answer {
 const DEADLINE_MS = 60_000;
 
 export class CredentialProviders {
-  readonly #kept = new Map<string, { readonly logins: string; readonly untilMs: number }>();
+  readonly #cache = new Map<string, { readonly logins: string; readonly untilMs: number }>();
   /** Deduplicates requests, since pods that start together often use the same image. */
-  readonly #asked = new Map<string, Promise<string>>();
+  readonly #pending = new Map<string, Promise<string>>();
 
   constructor(
     private readonly providers: readonly CredentialProvider[],
@@ -45,27 +45,28 @@ export class CredentialProviders {
   /** Returns credentials in the format of Docker configuration files. Never rejects: a failing provider is skipped. */
   loginsFor(reference: string): Promise<readonly string[]> {
     const nowMs = this.clock.monotonic();
-    for (const [key, { untilMs }] of this.#kept) if (untilMs <= nowMs) this.#kept.delete(key);
+    for (const [key, { untilMs }] of this.#cache) if (untilMs <= nowMs) this.#cache.delete(key);
     const image = repositoryOf(reference);
     const fitting = this.providers.filter(({ matchImages }) =>
-      matchImages.some((one) => fitOf(one, image) !== undefined),
+      matchImages.some((one) => matchRegistryPattern(one, image) !== undefined),
     );
     return Promise.all(fitting.map((provider) => this.#loginsOf(provider, image)));
   }
 
   async #loginsOf(provider: CredentialProvider, image: string): Promise<string> {
     const keys = keysOf(provider, image);
-    const kept = [...keys.values()].map((key) => this.#kept.get(key)).find(Boolean);
+    const kept = [...keys.values()].map((key) => this.#cache.get(key)).find(Boolean);
     if (kept) return kept.logins;
     const question = `${provider.program} ${image}`;
-    const asked = this.#asked.get(question) ?? this.#ask(provider, image).finally(() => this.#asked.delete(question));
-    this.#asked.set(question, asked);
+    const asked =
+      this.#pending.get(question) ?? this.#query(provider, image).finally(() => this.#pending.delete(question));
+    this.#pending.set(question, asked);
     return asked;
   }
 
-  async #ask(provider: CredentialProvider, image: string): Promise<string> {
+  async #query(provider: CredentialProvider, image: string): Promise<string> {
     try {
-      const answer = answerIn(await run(provider, image));
+      const answer = parseResponse(await run(provider, image));
       const key = keysOf(provider, image).get(answer.cacheKeyType);
       if (answer.apiVersion !== provider.apiVersion || answer.kind !== 'CredentialProviderResponse' || !key)
         throw new Error(
@@ -74,7 +75,7 @@ export class CredentialProviders {
       const logins = JSON.stringify({ auths: passwordsIn(answer) });
       const nanos = parseDuration(answer.cacheDuration ?? '')?.nanos;
       const keptMs = nanos === undefined ? provider.cacheMs : Number(nanos) / 1e6;
-      this.#kept.set(key, { logins, untilMs: this.clock.monotonic() + keptMs });
+      this.#cache.set(key, { logins, untilMs: this.clock.monotonic() + keptMs });
       return logins;
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
@@ -99,11 +100,11 @@ const keysOf = ({ program }: CredentialProvider, image: string): ReadonlyMap<str
     ['Global', program],
   ]);
 
-const passwordsIn = ({ auth }: Answer) =>
+const passwordsIn = ({ auth }: ProviderResponse) =>
   Object.fromEntries(Object.entries(auth ?? {}).filter(([, login]) => typeof login?.username === 'string'));
 
 /** Hides the parser's error, which would quote the output and with it passwords. */
-function answerIn(text: string): Answer {
+function parseResponse(text: string): ProviderResponse {
   try {
     return JSON.parse(text) ?? {};
   } catch {

@@ -8,7 +8,7 @@ import type { DockerAddress } from './docker-address.js';
 import { Engine } from './docker/engine.js';
 import type { DockerInfo } from './docker/host-info.js';
 import { labels } from './docker/identity.js';
-import { isLeftToUs } from '../cgroups/pod-cgroup.js';
+import { needsCgroupRemoval } from '../cgroups/pod-cgroup.js';
 import { removeForcibly } from './docker/remove.js';
 
 export interface Removed {
@@ -25,7 +25,7 @@ export async function nodesInDocker(docker: DockerAddress, clusterId: string, cl
 }
 
 /** Returns the directory in which the engine stores container logs. Throws RuntimeError. */
-export async function logFolderIn(docker: DockerAddress, clock: Clock): Promise<string | undefined> {
+export async function getLogDirectory(docker: DockerAddress, clock: Clock): Promise<string | undefined> {
   const { DockerRootDir }: DockerInfo = await new Engine(docker, clock).call((engine) => engine.info());
   return DockerRootDir && `${DockerRootDir}/containers`;
 }
@@ -53,14 +53,14 @@ export async function removeClusterFromDocker(options: {
       const known = await engine.find((docker) => docker.getContainer(sandbox.Id).inspect());
       await remove(sandbox);
       const parent = known?.HostConfig.CgroupParent;
-      if (isLeftToUs(parent)) await options.asRoot({ kind: 'cgroup', parent }).catch(() => {});
+      if (needsCgroupRemoval(parent)) await options.asRoot({ kind: 'cgroup', parent }).catch(() => {});
     }),
   );
   const networks = await engine.call((docker) => docker.listNetworks({ filters }));
-  for (const { Id } of networks) await engine.call((docker) => docker.getNetwork(Id).remove()).catch(unlessGone);
+  for (const { Id } of networks) await engine.call((docker) => docker.getNetwork(Id).remove()).catch(ignoreNotFound);
   return { containers: containers.length, sandboxes: sandboxes.length, networks: networks.length };
 }
 
-function unlessGone(error: unknown): void {
+function ignoreNotFound(error: unknown): void {
   if ((error as { kind?: string }).kind !== 'not-found') throw error;
 }

@@ -32,7 +32,7 @@ import { DockerContainers } from './docker/containers.js';
 import { Engine } from './docker/engine.js';
 import { DockerEvents } from './docker/events.js';
 import { DockerExec } from './docker/exec.js';
-import { type DockerInfo, logFolderOf, runtimeInfo } from './docker/host-info.js';
+import { type DockerInfo, logDirectoryOf, runtimeInfo } from './docker/host-info.js';
 import { labels, type Owner, ownerFilter } from './docker/identity.js';
 import { DockerImages } from './docker/images.js';
 import { DockerLogs } from './docker/logs.js';
@@ -129,7 +129,7 @@ export class DockerRuntime implements ContainerRuntime {
     this.sandboxes.prepare().catch(() => {}); // Prepare early. Creating the first sandbox reports any failure.
     const info: DockerInfo = await this.engine.call((docker) => docker.info());
     const here = { name: hostname(), kernel: release() };
-    this.logFolder = logFolderOf(info, here);
+    this.logFolder = logDirectoryOf(info, here);
     return runtimeInfo(info, here);
   }
 

@@ -45,7 +45,7 @@ export function parseImageReference(text: string): ImageReference | undefined {
 }
 
 /** Returns Docker's error message for an invalid reference, or undefined for a valid one. */
-export function whyNoReference(text: string): string | undefined {
+export function validateImageReference(text: string): string | undefined {
   if (parseImageReference(text)) return undefined;
   const lower = parseImageReference(text.toLowerCase());
   if (!lower) return 'invalid reference format';

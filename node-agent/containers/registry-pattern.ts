@@ -12,7 +12,7 @@ export function registryOf(image: string): { host: string; path: string } {
 }
 
 /** Returns the length of the pattern's path, which ranks matches, or undefined if the pattern does not match. */
-export function fitOf(pattern: string, image: string): number | undefined {
+export function matchRegistryPattern(pattern: string, image: string): number | undefined {
   const { host, path } = registryOf(image);
   const [patternHost = '', ...rest] = pattern
     .replace(/^https?:\/\//, '')
@@ -26,12 +26,13 @@ export function fitOf(pattern: string, image: string): number | undefined {
 function isSameHost(pattern: string, host: string): boolean {
   if (host === 'docker.io' && /^(index\.|registry-1\.)?docker\.io$/.test(pattern)) return true;
   const [wanted, labels] = [pattern.split(/([.:])/), host.split(/([.:])/)];
-  const fits = (label: string, i: number) => (wanted[i - 1] === ':' ? label === labels[i] : globs(label, labels[i]!));
+  const fits = (label: string, i: number) =>
+    wanted[i - 1] === ':' ? label === labels[i] : matchesGlob(label, labels[i]!);
   return wanted.length === labels.length && wanted.every(fits);
 }
 
 /** Avoids regular expressions: any user may write a Secret, and many stars would cause catastrophic backtracking. */
-function globs(pattern: string, text: string): boolean {
+function matchesGlob(pattern: string, text: string): boolean {
   const [first = '', ...rest] = pattern.split('*');
   const last = rest.pop();
   if (last === undefined) return text === first;

@@ -29,7 +29,11 @@ export function behaviourOf(spec: ContainerSpec, initMs: number): SimulatedBehav
   return {
     startDelayMs: durationOf(label('start-delay')),
     stopDelayMs: durationOf(label('stop-delay')),
-    exitAfterMs: ends ? initMs : spec.kind === 'main' ? durationOf(label('exit-after') ?? usualLife(spec)) : undefined,
+    exitAfterMs: ends
+      ? initMs
+      : spec.kind === 'main'
+        ? durationOf(label('exit-after') ?? defaultLifetime(spec))
+        : undefined,
     exitCode: Number(label(ends ? 'init-exit-code' : 'exit-code') ?? 0),
     neverReady: label('never-ready') === 'true',
     unreadyHostPorts: spec.labels[UNREADY_PORTS_LABEL]?.split(',').map(Number) ?? [],
@@ -43,7 +47,8 @@ const UNREADY_PORTS_LABEL = 'io.troupe.unready-ports';
 /** Marks the containers of pods that run to completion. */
 const JOB_LABEL = 'io.troupe.job';
 
-const usualLife = ({ labels }: ContainerSpec): string | undefined => (labels[JOB_LABEL] === 'true' ? '1s' : undefined);
+const defaultLifetime = ({ labels }: ContainerSpec): string | undefined =>
+  labels[JOB_LABEL] === 'true' ? '1s' : undefined;
 
 /** Returns the labels that the agent sets on a container for `behaviourOf`. */
 export function simulatedLabels(pod: Pod, isSidecar: boolean): Readonly<Record<string, string>> {

@@ -3,7 +3,7 @@ import type { BusStream } from '../../bus/stream.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
 
 /** Replies to the first bytes received with a one-line HTTP response and closes. */
-export async function answerHttp(pod: string, port: number, stream: BusStream): Promise<void> {
+export async function serveHttp(pod: string, port: number, stream: BusStream): Promise<void> {
   for await (const frame of stream.frames) {
     if (frame.data.length === 0) break;
     const body = `simulated pod ${pod} port ${port}\n`;

@@ -20,15 +20,15 @@ import {
   type Sandbox,
   type SandboxSpec,
 } from './container-runtime.js';
-import { SimulatedChance, type SimulatedChanceOptions } from './simulated-chance.js';
+import { SimulatedRandomness, type SimulatedRandomnessOptions } from './simulated-randomness.js';
 import { behaviourOf, type SimulatedBehaviour, simulatedExec } from './simulated-container.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { resumedPod } from './simulated-resume.js';
 import { simulatedLog } from './simulated-logs.js';
-import { answerHttp } from './simulated-port.js';
+import { serveHttp } from './simulated-port.js';
 import { type SimulatedListener, SimulatedNetwork } from './simulated-network.js';
 
-export interface SimulatedRuntimeOptions extends SimulatedChanceOptions {
+export interface SimulatedRuntimeOptions extends SimulatedRandomnessOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly network?: SimulatedNetwork;
@@ -60,7 +60,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   readonly #byIdentity = new Map<string, string>();
   readonly #watchers = new Set<(event: RuntimeEvent) => void>();
   readonly #network: SimulatedNetwork;
-  readonly #chance: SimulatedChance;
+  readonly #randomness: SimulatedRandomness;
   readonly #machineId: string;
   #serial = 0;
   #down = false;
@@ -68,11 +68,11 @@ export class SimulatedRuntime implements ContainerRuntime {
   constructor(private readonly options: SimulatedRuntimeOptions) {
     this.#machineId = Buffer.from(options.random.bytes(28)).toString('hex');
     this.#network = options.network ?? new SimulatedNetwork();
-    this.#chance = new SimulatedChance(options, options.random);
+    this.#randomness = new SimulatedRandomness(options, options.random);
   }
 
   async info(): Promise<RuntimeInfo> {
-    this.#reachable();
+    this.#assertReachable();
     return {
       name: 'simulated',
       version: '1.0.0',
@@ -89,7 +89,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   async list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }> {
-    this.#reachable();
+    this.#assertReachable();
     return {
       sandboxes: [...this.#sandboxes.values()].map((sandbox) => sandbox.state),
       containers: [...this.#containers.values()].map((container) => container.state),
@@ -97,7 +97,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   async createSandbox(spec: SandboxSpec, isWanted = () => true): Promise<Sandbox> {
-    this.#reachable();
+    this.#assertReachable();
     const identity = `sandbox/${spec.pod.uid}/${spec.attempt}`;
     const known = this.#sandboxes.get(this.#byIdentity.get(identity) ?? '');
     if (known) return known.state;
@@ -124,12 +124,12 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   async sandbox(id: string): Promise<Sandbox | undefined> {
-    this.#reachable();
+    this.#assertReachable();
     return this.#sandboxes.get(id)?.state;
   }
 
   async stopSandbox(id: string): Promise<void> {
-    this.#reachable();
+    this.#assertReachable();
     const sandbox = this.#sandboxes.get(id);
     if (!sandbox?.state.running) return;
     for (const containerId of sandbox.containers) this.#exit(containerId, 137, 9);
@@ -138,7 +138,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   async removeSandbox(id: string): Promise<void> {
-    this.#reachable();
+    this.#assertReachable();
     const sandbox = this.#sandboxes.get(id);
     if (!sandbox) return;
     await this.stopSandbox(id);
@@ -148,7 +148,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   async createContainer(sandboxId: string, spec: ContainerSpec): Promise<string> {
-    this.#reachable();
+    this.#assertReachable();
     const identity = identityOf(spec);
     const known = this.#byIdentity.get(identity);
     if (known !== undefined && this.#containers.has(known)) return known;
@@ -179,10 +179,10 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   async startContainer(id: string): Promise<void> {
-    this.#reachable();
+    this.#assertReachable();
     const container = this.#container(id);
     if (container.state.state !== 'created') return;
-    const delayMs = container.behaviour.startDelayMs ?? this.#chance.startDelayMs();
+    const delayMs = container.behaviour.startDelayMs ?? this.#randomness.startDelayMs();
     if (delayMs > 0) await sleep(this.options.clock, delayMs);
     if (container.behaviour.startError !== undefined) {
       container.state = { ...container.state, error: container.behaviour.startError };
@@ -191,28 +191,28 @@ export class SimulatedRuntime implements ContainerRuntime {
     if (container.state.state !== 'created' || this.#containers.get(id) !== container) return;
     container.state = { ...container.state, state: 'running', startedAtMs: this.options.clock.now() };
     this.#emit('started', container.state);
-    if (this.#chance.fails()) return this.#exit(id, 1);
+    if (this.#randomness.fails()) return this.#exit(id, 1);
     const { exitAfterMs, exitCode } = container.behaviour;
     if (exitAfterMs !== undefined)
       container.timer = this.options.clock.after(exitAfterMs, () => this.#exit(id, exitCode));
   }
 
   async container(id: string): Promise<ContainerState | undefined> {
-    this.#reachable();
+    this.#assertReachable();
     return this.#containers.get(id)?.state;
   }
 
   async updateResources(id: string, resources: ContainerResources): Promise<void> {
-    this.#reachable();
+    this.#assertReachable();
     const container = this.#container(id);
     container.spec = { ...container.spec, resources: { ...container.spec.resources, ...resources } };
   }
 
   async stopContainer(id: string, graceSeconds: number): Promise<void> {
-    this.#reachable();
+    this.#assertReachable();
     const container = this.#containers.get(id);
     if (container?.state.state !== 'running') return;
-    const wantedMs = container.behaviour.stopDelayMs ?? this.#chance.stopDelayMs();
+    const wantedMs = container.behaviour.stopDelayMs ?? this.#randomness.stopDelayMs();
     const killed = wantedMs > graceSeconds * 1_000;
     if (wantedMs === 0) return this.#exit(id, 0);
     const ended = new Promise<void>((resolve) => container.ends.push(resolve));
@@ -222,7 +222,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   async removeContainer(id: string): Promise<void> {
-    this.#reachable();
+    this.#assertReachable();
     this.#exit(id, 137, 9);
     this.#remove(id);
   }
@@ -232,7 +232,7 @@ export class SimulatedRuntime implements ContainerRuntime {
    * starts with `root`.
    */
   async image(reference: string): Promise<ImageInfo | undefined> {
-    this.#reachable();
+    this.#assertReachable();
     if (isMissing(reference)) return undefined;
     return {
       id: reference,
@@ -265,7 +265,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   async removeImage(_name: string): Promise<void> {}
 
   async execSync(id: string, command: readonly string[]): Promise<{ exitCode: number; output: string }> {
-    this.#reachable();
+    this.#assertReachable();
     const container = this.#running(id);
     return simulatedExec(container.spec, container.behaviour.neverReady, command);
   }
@@ -279,23 +279,23 @@ export class SimulatedRuntime implements ContainerRuntime {
   async attach(id: string, _options: object, stream: BusStream): Promise<void> {
     const container = this.#running(id);
     await stream.write(streamChannel.stdout, simulatedLog(container.state, NEWEST_LINE, this.options.clock.now()));
-    await Promise.race([stream.closed, this.#endOf(container)]);
+    await Promise.race([stream.closed, this.#waitForExit(container)]);
   }
 
   async logs(id: string, options: LogOptions, stream: BusStream): Promise<void> {
-    this.#reachable();
+    this.#assertReachable();
     const container = this.#container(id);
     const bytes = simulatedLog(container.state, options, this.options.clock.now());
     if (bytes.length > 0) await stream.write(streamChannel.data, bytes);
     if (options.follow && container.state.state === 'running')
-      await Promise.race([stream.closed, this.#endOf(container)]);
+      await Promise.race([stream.closed, this.#waitForExit(container)]);
   }
 
   /** Replies to every request with a one-line HTTP response. */
   async portForward(sandboxId: string, port: number, stream: BusStream): Promise<void> {
     const sandbox = this.#sandboxes.get(sandboxId);
     if (!sandbox) throw new RuntimeError('not-found', `sandbox ${sandboxId} not found`);
-    await answerHttp(sandbox.spec.pod.name, port, stream);
+    await serveHttp(sandbox.spec.pod.name, port, stream);
   }
 
   watch(onEvent: (event: RuntimeEvent) => void): { close(): void } {
@@ -392,7 +392,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     for (const sandbox of this.#sandboxes.values()) sandbox.state = { ...sandbox.state, running: false };
   }
 
-  #reachable(): void {
+  #assertReachable(): void {
     if (this.#down) throw new RuntimeError('unavailable', 'container runtime is down');
   }
 
@@ -408,7 +408,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     return container;
   }
 
-  #endOf(container: SimulatedContainer): Promise<void> {
+  #waitForExit(container: SimulatedContainer): Promise<void> {
     if (container.state.state !== 'running') return Promise.resolve();
     return new Promise((resolve) => container.ends.push(resolve));
   }

@@ -1,6 +1,6 @@
 /** The client for one device plugin. It tracks the plugin's devices and allocates them to containers. */
 import type { GrpcClient } from '../../runtime/grpc/grpc-client.js';
-import type { Granted } from './device-book.js';
+import type { Granted } from './device-checkpoint.js';
 import { allocate, listAndWatch, preferredAllocation, preStartContainer } from './device-messages.js';
 
 const CALL_MS = 30_000;

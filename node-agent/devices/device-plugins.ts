@@ -4,15 +4,15 @@
  */
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
-import { Turns } from '../turns.js';
+import { KeyedMutex } from '../keyed-mutex.js';
 import type { PluginKind } from '../volumes/csi/plugin-registry.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import { GrpcServer } from '../../runtime/grpc/grpc-server.js';
-import { choiceOf, DeviceBook, type Granted } from './device-book.js';
+import { choiceOf, DeviceCheckpoint, type Granted } from './device-checkpoint.js';
 import { DEVICE_API, getOptions, register } from './device-messages.js';
 import { DevicePlugin, type PluginOptions } from './device-plugin.js';
 
-const ANSWER_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /** The number of devices by resource name: all of them (capacity) and the healthy ones (allocatable). */
 export interface DeviceCounts {
@@ -20,7 +20,7 @@ export interface DeviceCounts {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-export interface DeviceWish {
+export interface DeviceRequest {
   readonly pod: string;
   readonly container: string;
   readonly isPassing: boolean;
@@ -37,19 +37,19 @@ export class DevicePlugins implements PluginKind {
   /** By resource name. A disconnected plugin stays, with no healthy devices. */
   readonly #plugins = new Map<string, DevicePlugin>();
   readonly #server = new GrpcServer();
-  readonly #turns = new Turns();
-  readonly #book: DeviceBook;
+  readonly #mutex = new KeyedMutex();
+  readonly #checkpoint: DeviceCheckpoint;
 
   constructor(
     private readonly folder: string,
     private readonly clock: Clock,
   ) {
-    this.#book = new DeviceBook(join(folder, 'troupe-devices.json'));
+    this.#checkpoint = new DeviceCheckpoint(join(folder, 'troupe-devices.json'));
   }
 
   /** Creates kubelet.sock. Plugins register again when they see a new socket. */
   async open(): Promise<void> {
-    await this.#book.open();
+    await this.#checkpoint.open();
     this.#server.answer(register, async ({ version = '', endpoint = '', resource = '', options }) => {
       if (version !== DEVICE_API) throw new Error(`requested API version "${version}" is not supported by kubelet`);
       this.#follow(resource, new GrpcClient(join(this.folder, endpoint), this.clock), options ?? {});
@@ -61,7 +61,7 @@ export class DevicePlugins implements PluginKind {
   /** Registers a plugin that was discovered through its own socket. */
   async add(resource: string, endpoint: string): Promise<void> {
     const client = new GrpcClient(endpoint, this.clock);
-    this.#follow(resource, client, await client.call(getOptions, {}, ANSWER_MS));
+    this.#follow(resource, client, await client.call(getOptions, {}, TIMEOUT_MS));
   }
 
   remove(resource: string): void {
@@ -74,33 +74,33 @@ export class DevicePlugins implements PluginKind {
   }
 
   get counts(): DeviceCounts {
-    const names = new Set([...this.#book.all.map(({ resource }) => resource), ...this.#plugins.keys()]);
+    const names = new Set([...this.#checkpoint.all.map(({ resource }) => resource), ...this.#plugins.keys()]);
     const count = (of: 'all' | 'healthy') =>
       Object.fromEntries([...names].map((name) => [name, String(this.#plugins.get(name)?.[of].length ?? 0)]));
     return { capacity: count('all'), allocatable: count('healthy') };
   }
 
   /** Returns the same devices each time while the pod exists. Throws DeviceError or GrpcError. */
-  async grant(wish: DeviceWish): Promise<readonly Granted[]> {
+  async grant(wish: DeviceRequest): Promise<readonly Granted[]> {
     const granted: Granted[] = [];
     for (const [resource, amount] of Object.entries(wish.amounts)) {
-      const isKnown = this.#plugins.has(resource) || this.#book.all.some((each) => each.resource === resource);
+      const isKnown = this.#plugins.has(resource) || this.#checkpoint.all.some((each) => each.resource === resource);
       if (!isKnown || amount === 0) continue;
-      granted.push(await this.#turns.take(resource, () => this.#grantOne(wish, resource, amount)));
+      granted.push(await this.#mutex.take(resource, () => this.#grantOne(wish, resource, amount)));
     }
     return granted;
   }
 
   forget(pod: string): Promise<void> {
-    return this.#book.forget(pod);
+    return this.#checkpoint.forget(pod);
   }
 
-  async #grantOne(wish: DeviceWish, resource: string, amount: number): Promise<Granted> {
+  async #grantOne(wish: DeviceRequest, resource: string, amount: number): Promise<Granted> {
     const { pod, container, isPassing } = wish;
     const asking = { pod, container, resource };
     const plugin = this.#plugins.get(resource);
     if (!plugin) throw new DeviceError(`cannot allocate unregistered device ${resource}`);
-    const had = this.#book.find(asking);
+    const had = this.#checkpoint.find(asking);
     if (had?.ids.every((id) => plugin.healthy.includes(id))) {
       await plugin.prepareStart(had.ids);
       return had.granted;
@@ -109,7 +109,7 @@ export class DevicePlugins implements PluginKind {
       throw new DeviceError(
         `previously allocated devices are no longer healthy; cannot allocate unhealthy devices ${resource}`,
       );
-    const { reused, available } = choiceOf(this.#book.all, plugin.healthy, asking);
+    const { reused, available } = choiceOf(this.#checkpoint.all, plugin.healthy, asking);
     if (available.length < amount) {
       const counts = `Requested: ${amount}, Available: ${available.length}`;
       throw new DeviceError(`requested number of devices unavailable for ${resource}. ${counts}`);
@@ -118,7 +118,7 @@ export class DevicePlugins implements PluginKind {
     const preferred = await plugin.prefer(available, included, amount);
     const ids = [...new Set([...included, ...preferred, ...available])].slice(0, amount);
     const granted = await plugin.allocate(ids);
-    await this.#book.add({ ...asking, isPassing, ids, granted });
+    await this.#checkpoint.add({ ...asking, isPassing, ids, granted });
     await plugin.prepareStart(ids);
     return granted;
   }

@@ -1,9 +1,9 @@
 /** Caches upstream DNS responses for their TTL, evicting the least recently used first. */
 import type { Clock } from '../../runtime/process/clock.js';
 import { dnsLimits } from './dns-limits.js';
-import { HEADER_BYTES, recordPlaces, recordTypes, responseCodes } from './message-parts.js';
+import { HEADER_BYTES, recordOffsets, recordTypes, responseCodes } from './message-format.js';
 
-interface Kept {
+interface CacheEntry {
   readonly message: Buffer;
   readonly atMs: number;
   readonly endMs: number;
@@ -16,13 +16,13 @@ export interface AgedAnswer {
 }
 
 export class AnswerCache {
-  readonly #kept = new Map<string, Kept>();
+  readonly #entries = new Map<string, CacheEntry>();
   #bytes = 0;
 
   constructor(private readonly clock: Clock) {}
 
   get(key: string): AgedAnswer | undefined {
-    const kept = this.#kept.get(key);
+    const kept = this.#entries.get(key);
     if (!kept) return undefined;
     const nowMs = this.clock.monotonic();
     this.#drop(key);
@@ -37,18 +37,18 @@ export class AnswerCache {
     const atMs = this.clock.monotonic();
     this.#drop(key);
     this.#put(key, { message, atMs, endMs: atMs + seconds * 1_000 });
-    while (this.#kept.size > dnsLimits.cacheAnswersMax || this.#bytes > dnsLimits.cacheBytesMax)
-      this.#drop(this.#kept.keys().next().value!);
+    while (this.#entries.size > dnsLimits.cacheAnswersMax || this.#bytes > dnsLimits.cacheBytesMax)
+      this.#drop(this.#entries.keys().next().value!);
   }
 
-  #put(key: string, kept: Kept): void {
-    this.#kept.set(key, kept);
+  #put(key: string, kept: CacheEntry): void {
+    this.#entries.set(key, kept);
     this.#bytes += kept.message.length;
   }
 
   #drop(key: string): void {
-    this.#bytes -= this.#kept.get(key)?.message.length ?? 0;
-    this.#kept.delete(key);
+    this.#bytes -= this.#entries.get(key)?.message.length ?? 0;
+    this.#entries.delete(key);
   }
 }
 
@@ -56,7 +56,7 @@ export class AnswerCache {
 function secondsToLive(message: Buffer, questionBytes: number): number {
   const code = message[3]! & 0xf;
   if (code !== responseCodes.noError && code !== responseCodes.nameError) return 0;
-  const places = recordPlaces(message, HEADER_BYTES + questionBytes) ?? [];
+  const places = recordOffsets(message, HEADER_BYTES + questionBytes) ?? [];
   const lives = places
     .filter(({ type }) => type !== recordTypes.OPT)
     .map(({ type, ttlAt, end }) => {

@@ -3,8 +3,14 @@
  * behavior. Pure.
  */
 import { isIP, isIPv4 } from 'node:net';
-import { type ClusterRecords, labelOf, type NamedEnd, type NamedPort, type NamedService } from './cluster-records.js';
-import { recordTypes, responseCodes } from './message-parts.js';
+import {
+  type ClusterRecords,
+  labelOf,
+  type NamedEndpoint,
+  type NamedPort,
+  type NamedService,
+} from './cluster-records.js';
+import { recordTypes, responseCodes } from './message-format.js';
 import type { DnsAnswer, DnsRecord } from './records.js';
 import { addressOfReverse } from './reverse-names.js';
 
@@ -22,14 +28,14 @@ const SCHEMA_VERSION = '1.1.0';
 const ALIASES_MAX = 8;
 
 /** All records of a name, regardless of the query type. Undefined stands for a name that does not exist. */
-interface Found {
+interface NameRecords {
   readonly addresses: readonly string[];
   readonly services?: readonly { readonly port: number; readonly target: string; readonly address: string }[];
   readonly alias?: string;
   readonly others?: readonly DnsRecord[];
 }
 
-const nothing: Found = { addresses: [] };
+const nothing: NameRecords = { addresses: [] };
 
 /** Returns undefined for a name outside the cluster, which must be forwarded. */
 export function answerOf(records: ClusterRecords, zone: Zone, name: string, type: number): DnsAnswer | undefined {
@@ -50,7 +56,7 @@ export function answerOf(records: ClusterRecords, zone: Zone, name: string, type
   answers.push(...told.answers);
   if (answers.length > 0) return { code: responseCodes.noError, answers, additionals: told.additionals };
   const code = found ? responseCodes.noError : responseCodes.nameError;
-  return { code, answers, authority: [authorityOf(records, zone)] };
+  return { code, answers, authority: [soaOf(records, zone)] };
 }
 
 function reverseAnswer(records: ClusterRecords, zone: Zone, name: string, address: string, type: number) {
@@ -63,11 +69,11 @@ function reverseAnswer(records: ClusterRecords, zone: Zone, name: string, addres
   if (targets.length === 0) return undefined;
   const answers = [...new Set(targets)].map((target): DnsRecord => ({ name, type: 'PTR', target }));
   if (type === recordTypes.PTR) return { code: responseCodes.noError, answers };
-  return { code: responseCodes.noError, answers: [], authority: [authorityOf(records, zone)] };
+  return { code: responseCodes.noError, answers: [], authority: [soaOf(records, zone)] };
 }
 
-function lookUp(records: ClusterRecords, zone: Zone, name: string): Found | undefined {
-  if (name === zone.domain) return { addresses: [], others: [authorityOf(records, zone), serverOf(zone)] };
+function lookUp(records: ClusterRecords, zone: Zone, name: string): NameRecords | undefined {
+  if (name === zone.domain) return { addresses: [], others: [soaOf(records, zone), serverOf(zone)] };
   const labels = name
     .slice(0, -zone.domain.length - 1)
     .split('.')
@@ -84,12 +90,12 @@ function lookUp(records: ClusterRecords, zone: Zone, name: string): Found | unde
   return known && ofService(known, fullName(known, zone), below);
 }
 
-function ofServer({ addresses }: Zone, labels: readonly string[]): Found | undefined {
+function ofServer({ addresses }: Zone, labels: readonly string[]): NameRecords | undefined {
   return labels.length === 2 && labels[1] === 'ns' ? { addresses } : undefined;
 }
 
 /** Resolves a label such as `10-200-1-5`, whether or not the pod exists. IPv6 addresses use dashes for colons. */
-function ofPod(label: string): Found | undefined {
+function ofPod(label: string): NameRecords | undefined {
   const dotted = label.replaceAll('-', '.');
   const address = isIPv4(dotted) ? dotted : label.replaceAll('-', ':');
   return isIP(address) ? { addresses: [address] } : undefined;
@@ -98,7 +104,7 @@ function ofPod(label: string): Found | undefined {
 /**
  * `below` holds the labels before the Service name, from right to left: none, an endpoint's label, or `_tcp`, `_http`.
  */
-function ofService(service: NamedService, full: string, below: readonly string[]): Found | undefined {
+function ofService(service: NamedService, full: string, below: readonly string[]): NameRecords | undefined {
   if (service.externalName !== undefined)
     return below.length === 0 && !isIP(service.externalName)
       ? { addresses: [], alias: service.externalName }
@@ -115,10 +121,14 @@ function ofService(service: NamedService, full: string, below: readonly string[]
   const ends = service.ends.filter(
     (end) => (endLabel === undefined || labelOf(end) === endLabel) && (below.length < 2 || end.ports.some(isWanted)),
   );
-  return ends.length > 0 ? ofEnds(ends, full, isWanted) : undefined;
+  return ends.length > 0 ? ofEndpoints(ends, full, isWanted) : undefined;
 }
 
-function ofEnds(ends: readonly NamedEnd[], full: string, isWanted: (port: NamedPort) => boolean): Found {
+function ofEndpoints(
+  ends: readonly NamedEndpoint[],
+  full: string,
+  isWanted: (port: NamedPort) => boolean,
+): NameRecords {
   return {
     addresses: [...new Set(ends.map(({ address }) => address))],
     services: ends.flatMap((end) =>
@@ -133,7 +143,7 @@ function portFilter(protocol: string, name: string): (port: NamedPort) => boolea
   return (port) => port.name === wantedName && port.protocol.toLowerCase() === wantedProtocol;
 }
 
-function recordsOf({ addresses, services = [], others = [] }: Found, name: string, type: number) {
+function recordsOf({ addresses, services = [], others = [] }: NameRecords, name: string, type: number) {
   const addressRecords = (owner: string, some: readonly string[]) =>
     some.map((address): DnsRecord => ({ name: owner, type: isIPv4(address) ? 'A' : 'AAAA', address }));
   if (type !== recordTypes.SRV) {
@@ -154,7 +164,7 @@ const fullName = ({ name, namespace }: NamedService, { domain }: Zone) => `${nam
 const serverOf = ({ domain }: Zone): DnsRecord => ({ name: domain, type: 'NS', target: `ns.dns.${domain}` });
 
 /** Returns the SOA record, which tells clients how long to cache a negative response. */
-function authorityOf({ serial }: ClusterRecords, { domain }: Zone): DnsRecord {
+function soaOf({ serial }: ClusterRecords, { domain }: Zone): DnsRecord {
   return {
     name: domain,
     type: 'SOA',

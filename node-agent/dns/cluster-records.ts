@@ -9,7 +9,7 @@ export interface NamedPort {
 }
 
 /** An endpoint that is published: it is ready, or its Service sets `publishNotReadyAddresses`. */
-export interface NamedEnd {
+export interface NamedEndpoint {
   readonly address: string;
   readonly hostname?: string;
   readonly ports: readonly NamedPort[];
@@ -22,7 +22,7 @@ export interface NamedService {
   readonly addresses: readonly string[];
   readonly ports: readonly NamedPort[];
   readonly externalName?: string;
-  readonly ends: readonly NamedEnd[];
+  readonly ends: readonly NamedEndpoint[];
 }
 
 export interface ClusterRecords {
@@ -35,6 +35,6 @@ export interface ClusterRecords {
 }
 
 /** Returns the DNS label of an endpoint below its Service's name. */
-export function labelOf({ hostname, address }: NamedEnd): string {
+export function labelOf({ hostname, address }: NamedEndpoint): string {
   return hostname ?? address.replaceAll(/[.:]/g, '-');
 }

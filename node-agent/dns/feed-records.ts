@@ -4,7 +4,7 @@
  */
 import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { SlicesByService } from '../../networking/services/slices-by-service.js';
-import type { ClusterRecords, NamedEnd, NamedPort, NamedService } from './cluster-records.js';
+import type { ClusterRecords, NamedEndpoint, NamedPort, NamedService } from './cluster-records.js';
 
 /** The current items of one type, by key. */
 export interface FeedItems<Item> {
@@ -72,7 +72,7 @@ export class FeedRecords implements ClusterRecords {
       addresses: clusterIPs,
       ports,
       externalName: externalName?.toLowerCase().replace(/\.$/, ''),
-      ends: this.#slicesOf.of(key).flatMap(endsOf),
+      ends: this.#slicesOf.of(key).flatMap(endpointsOf),
     };
   }
 
@@ -90,7 +90,7 @@ export class FeedRecords implements ClusterRecords {
   }
 }
 
-function endsOf({ ports, ends }: EndpointSliceItem): readonly NamedEnd[] {
+function endpointsOf({ ports, ends }: EndpointSliceItem): readonly NamedEndpoint[] {
   const numbered = ports.flatMap(({ name, protocol, port }): NamedPort[] => (port ? [{ name, protocol, port }] : []));
   return ends
     .filter(({ ready }) => ready)

@@ -7,7 +7,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { type AgedAnswer, AnswerCache } from './answer-cache.js';
 import { dnsLimits } from './dns-limits.js';
-import { recordTypes, responseCodes } from './message-parts.js';
+import { recordTypes, responseCodes } from './message-format.js';
 import { type AskedUpstream, questionOf, upstreamQuery } from './upstream-query.js';
 import type { UpstreamServer, UpstreamServers } from './upstream-servers.js';
 
@@ -29,9 +29,9 @@ const textOf = ({ address, port }: UpstreamServer) => `${address} port ${port}`;
 
 export class Forwarder {
   readonly #cache: AnswerCache;
-  readonly #asked = new Map<string, Promise<Buffer | NoAnswer>>();
+  readonly #pending = new Map<string, Promise<Buffer | NoAnswer>>();
   /** By server: until when it is tried last or, after a loop, skipped. */
-  readonly #resting = new Map<string, { readonly untilMs: number; readonly isLoop: boolean }>();
+  readonly #penalties = new Map<string, { readonly untilMs: number; readonly isLoop: boolean }>();
   /** Probe names that were sent to a server to see whether they loop back. */
   readonly #probes = new Map<string, UpstreamServer>();
 
@@ -42,22 +42,22 @@ export class Forwarder {
   /** `name` must be lowercase. */
   async ask(name: string, asked: AskedUpstream): Promise<AgedAnswer | NoAnswer> {
     const probed = this.#probes.get(name);
-    if (probed) return this.#foundLoop(probed);
+    if (probed) return this.#onLoop(probed);
     const key = `${asked.question.toString('latin1').toLowerCase()}${asked.checkingDisabled}${asked.wantsSignatures}`;
     const kept = this.#cache.get(key);
     if (kept) return kept;
-    let answer = this.#asked.get(key);
+    let answer = this.#pending.get(key);
     if (!answer) {
-      if (this.#asked.size >= dnsLimits.questionsMax) return 'silence';
-      answer = this.#askServers(name, asked, key).finally(() => this.#asked.delete(key));
-      this.#asked.set(key, answer);
+      if (this.#pending.size >= dnsLimits.questionsMax) return 'silence';
+      answer = this.#queryServers(name, asked, key).finally(() => this.#pending.delete(key));
+      this.#pending.set(key, answer);
     }
     const message = await answer;
     return typeof message === 'string' ? message : { message, agedSeconds: 0 };
   }
 
   /** If a server returns a failure, the next one is tried. If all fail, the first failure is returned. */
-  async #askServers(name: string, asked: AskedUpstream, key: string): Promise<Buffer | NoAnswer> {
+  async #queryServers(name: string, asked: AskedUpstream, key: string): Promise<Buffer | NoAnswer> {
     const servers = await this.parts.servers.serversFor(name);
     if (servers.length === 0) return 'nobody';
     let failure: Buffer | undefined;
@@ -78,7 +78,7 @@ export class Forwarder {
   #inOrder(servers: readonly UpstreamServer[]): readonly UpstreamServer[] {
     const nowMs = this.parts.clock.monotonic();
     const restOf = (server: UpstreamServer) => {
-      const rest = this.#resting.get(textOf(server));
+      const rest = this.#penalties.get(textOf(server));
       return rest && rest.untilMs > nowMs ? rest : undefined;
     };
     const asked = servers.filter((server) => !restOf(server)?.isLoop);
@@ -89,22 +89,22 @@ export class Forwarder {
     const [high = 0, low = 0] = this.parts.random.bytes(2);
     try {
       const message = await this.parts.exchange(server, upstreamQuery((high << 8) | low, asked), asked.question.length);
-      this.#resting.delete(textOf(server));
+      this.#penalties.delete(textOf(server));
       return message;
     } catch (error) {
       this.parts.logger.debug(
         { server: textOf(server), error: (error as Error).message },
         'upstream DNS server did not respond',
       );
-      this.#rest(server, dnsLimits.upstreamRestMs, false);
+      this.#penalize(server, dnsLimits.upstreamRestMs, false);
       this.#probe(server);
       return undefined;
     }
   }
 
-  #rest(server: UpstreamServer, ms: number, isLoop: boolean): void {
-    if (!isLoop && this.#resting.get(textOf(server))?.isLoop) return;
-    this.#resting.set(textOf(server), { untilMs: this.parts.clock.monotonic() + ms, isLoop });
+  #penalize(server: UpstreamServer, ms: number, isLoop: boolean): void {
+    if (!isLoop && this.#penalties.get(textOf(server))?.isLoop) return;
+    this.#penalties.set(textOf(server), { untilMs: this.parts.clock.monotonic() + ms, isLoop });
   }
 
   /**
@@ -123,8 +123,8 @@ export class Forwarder {
       .finally(() => this.#probes.delete(name));
   }
 
-  #foundLoop(server: UpstreamServer): NoAnswer {
-    this.#rest(server, dnsLimits.loopRestMs, true);
+  #onLoop(server: UpstreamServer): NoAnswer {
+    this.#penalize(server, dnsLimits.loopRestMs, true);
     const message = `DNS forwarding loop: upstream server ${textOf(server)} forwards queries back to the cluster DNS and is skipped. Specify another server with --dns-upstream`;
     this.parts.logger.warn({ server: textOf(server) }, message);
     return 'silence';

@@ -1,6 +1,6 @@
 /** Encodes DNS responses with name compression, which fits 29 addresses into 512 bytes instead of 10. */
 import { wordsOf } from './ip-words.js';
-import { flagBits, HEADER_BYTES, INTERNET, MESSAGE_BYTES_MAX, recordTypes } from './message-parts.js';
+import { flagBits, HEADER_BYTES, INTERNET, MESSAGE_BYTES_MAX, recordTypes } from './message-format.js';
 import type { DnsQuery } from './query.js';
 import type { DnsAnswer, DnsRecord } from './records.js';
 
@@ -33,7 +33,7 @@ export function writeAnswer(query: DnsQuery, answer: DnsAnswer, ttlSeconds: numb
 class MessageWriter {
   #at = HEADER_BYTES;
   /** The offset of each name written so far. */
-  readonly #places = new Map<string, number>();
+  readonly #offsets = new Map<string, number>();
 
   constructor(question: Buffer, name: string) {
     question.copy(scratch, this.#at);
@@ -90,7 +90,7 @@ class MessageWriter {
   #name(name: string, mayPoint = true): void {
     const start = this.#at;
     for (let rest = name; rest !== ''; rest = rest.slice(rest.indexOf('.') + 1 || rest.length)) {
-      const place = mayPoint ? this.#places.get(rest) : undefined;
+      const place = mayPoint ? this.#offsets.get(rest) : undefined;
       if (place !== undefined) {
         this.#words(0xc000 | place);
         return this.#remember(name, start);
@@ -108,7 +108,7 @@ class MessageWriter {
   #remember(name: string, at: number): void {
     if (name.includes('\\')) return;
     for (let rest = name; rest !== '' && at <= POINTED_MAX; ) {
-      if (!this.#places.has(rest)) this.#places.set(rest, at);
+      if (!this.#offsets.has(rest)) this.#offsets.set(rest, at);
       const labelBytes = rest.split('.', 1)[0]!.length;
       at += labelBytes + 1;
       rest = rest.slice(labelBytes + 1);

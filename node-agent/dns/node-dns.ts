@@ -9,13 +9,13 @@ import type { Random } from '../../runtime/process/random.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
 import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
-import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { machineRoutes, networkInTheWay } from '../network/machine-routes.js';
 import { recordsFile } from './dns-files.js';
 import { FeedRecords } from './feed-records.js';
 import { Forwarder } from './forwarder.js';
-import { KeptFeeds } from './kept-feeds.js';
-import { keptPlace, keepPlace } from './kept-place.js';
+import { PersistedFeeds } from './persisted-feeds.js';
+import { loadDnsAddress, saveDnsAddress } from './saved-address.js';
 import { OpenFirewall } from './open-firewall.js';
 import { OwnServer } from './own-server.js';
 import { Resolver } from './resolver.js';
@@ -37,11 +37,11 @@ export interface NodeDnsParts {
  * Link-local fallback addresses, for additional clusters on one machine or if a host network contains the Service's
  * address.
  */
-const OTHERS = Array.from({ length: 16 }, (_, i) => `169.254.20.${i + 11}`);
+const FALLBACK_ADDRESSES = Array.from({ length: 16 }, (_, i) => `169.254.20.${i + 11}`);
 
 export class NodeDns {
   #resolver: Resolver | undefined;
-  #kept: KeptFeeds | undefined;
+  #persisted: PersistedFeeds | undefined;
   #server: OwnServer | undefined;
   readonly #firewall: OpenFirewall;
 
@@ -56,38 +56,38 @@ export class NodeDns {
   /** Rejects with advice for the user if no address can be bound. */
   static async open(parts: NodeDnsParts): Promise<NodeDns> {
     const { dataFolder, address } = parts;
-    const before = await keptPlace(dataFolder); // Running pods have it in their resolv.conf.
+    const before = await loadDnsAddress(dataFolder); // Running pods have it in their resolv.conf.
     const routes = await machineRoutes();
     // Using an address from a host network would make its real owner unreachable from this machine.
     const isFree = (one: string) => one !== address || !networkInTheWay(parseIpRange(`${one}/32`)!, routes);
     let failure: unknown;
-    for (const candidate of new Set([...(before ? [before] : []), address, ...OTHERS].filter(isFree))) {
+    for (const candidate of new Set([...(before ? [before] : []), address, ...FALLBACK_ADDRESSES].filter(isFree))) {
       const dns = new NodeDns(parts, candidate);
       try {
         dns.#server = await OwnServer.start(candidate, (message, overTcp) => dns.#reply(message, overTcp));
         await dns.#firewall.start();
-        await keepPlace(dataFolder, candidate);
+        await saveDnsAddress(dataFolder, candidate);
         return dns;
       } catch (error) {
         failure = error;
         if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') break;
       }
     }
-    throw new Error(whyOf(failure as NodeJS.ErrnoException));
+    throw new Error(explainError(failure as NodeJS.ErrnoException));
   }
 
   /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
-  async answerFrom(heard: HeardFeeds, edgeAt?: (name: string) => string | undefined): Promise<void> {
+  async answerFrom(heard: FeedSubscriptions, edgeAt?: (name: string) => string | undefined): Promise<void> {
     const { clock, dataFolder, domain, upstream } = this.parts;
     const feeds = {
       services: heard.hear(serviceFeed),
       ends: heard.hear(endpointSliceFeed),
       namespaces: heard.hear(namespaceFeed),
     };
-    this.#kept = await KeptFeeds.open(feeds, { ...this.parts, file: recordsFile(dataFolder) });
+    this.#persisted = await PersistedFeeds.open(feeds, { ...this.parts, file: recordsFile(dataFolder) });
     this.#resolver = new Resolver({
       zone: { domain, addresses: [this.address] },
-      records: new FeedRecords(this.#kept.feeds, () => clock.now()),
+      records: new FeedRecords(this.#persisted.feeds, () => clock.now()),
       edgeAt,
       forwarder: new Forwarder({
         ...this.parts,
@@ -100,7 +100,7 @@ export class NodeDns {
   async stop(): Promise<void> {
     await this.#firewall.stop();
     await this.#server?.stop();
-    await this.#kept?.stop();
+    await this.#persisted?.stop();
   }
 
   /**
@@ -117,7 +117,7 @@ export class NodeDns {
   }
 }
 
-function whyOf({ code, message }: NodeJS.ErrnoException): string {
+function explainError({ code, message }: NodeJS.ErrnoException): string {
   if (code === 'EADDRINUSE')
     return 'another DNS server listens on port 53 of all addresses; configure it to bind only its own addresses (dnsmasq: bind-dynamic)';
   if (code === 'ENOENT') return 'the ip command is not installed (Debian: apt-get install iproute2)';

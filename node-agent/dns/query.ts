@@ -1,5 +1,5 @@
 /** What a client asks, read from its bytes. `dns-packet` isn't used: one message of 64 KB kept it busy for 1.6 s. Pure, and never throws. */
-import { endOfName, flagBits, HEADER_BYTES, recordPlaces, recordTypes, responseCodes } from './message-parts.js';
+import { endOfName, flagBits, HEADER_BYTES, recordOffsets, recordTypes, responseCodes } from './message-format.js';
 
 export interface DnsQuery {
   readonly id: number;
@@ -36,7 +36,7 @@ export function readQuery(message: Buffer): DnsQuery | RefusedQuery | undefined 
   const name = nameEnd === undefined ? undefined : nameOf(message.subarray(HEADER_BYTES, nameEnd));
   if (message.readUInt16BE(4) !== 1 || nameEnd === undefined || name === undefined || nameEnd + 4 > message.length)
     return refused(responseCodes.formatError);
-  const places = recordPlaces(message, nameEnd + 4);
+  const places = recordOffsets(message, nameEnd + 4);
   if (!places) return refused(responseCodes.formatError);
   const option = places.find(({ type }) => type === recordTypes.OPT);
   if (option && message[option.ttlAt + 1] !== 0) return refused(responseCodes.badVersion);

@@ -3,11 +3,11 @@ import {
   flagBits,
   HEADER_BYTES,
   MESSAGE_BYTES_MAX,
-  type RecordPlace,
-  recordPlaces,
+  type RecordOffsets,
+  recordOffsets,
   recordTypes,
   responseCodes,
-} from './message-parts.js';
+} from './message-format.js';
 import type { DnsQuery, RefusedQuery } from './query.js';
 
 /** What crosses any network in one piece, and so never gets lost because a part did. */
@@ -26,7 +26,7 @@ export function udpLimit({ edns }: DnsQuery): number {
  */
 export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedSeconds = 0): Buffer | undefined {
   const questionEnd = HEADER_BYTES + query.question.length;
-  const places = whole.length < questionEnd ? undefined : recordPlaces(whole, questionEnd);
+  const places = whole.length < questionEnd ? undefined : recordOffsets(whole, questionEnd);
   if (!places) return undefined;
   const room = Math.min(limitBytes, MESSAGE_BYTES_MAX) - (query.edns ? OPTION_BYTES : 0);
   const kept = untilFull(places, room);
@@ -45,7 +45,7 @@ export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedS
 }
 
 /** Up to the record of EDNS, which is always the last that matters: it is between two servers only, and ours follows. */
-function untilFull(places: readonly RecordPlace[], room: number): readonly RecordPlace[] {
+function untilFull(places: readonly RecordOffsets[], room: number): readonly RecordOffsets[] {
   const left = places.findIndex(({ type, end }) => end > room || type === recordTypes.OPT);
   return left === -1 ? places : places.slice(0, left);
 }

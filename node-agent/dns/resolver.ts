@@ -8,10 +8,10 @@ import {
   HEADER_BYTES,
   INTERNET,
   MESSAGE_BYTES_MAX,
-  recordPlaces,
+  recordOffsets,
   recordTypes,
   responseCodes,
-} from './message-parts.js';
+} from './message-format.js';
 import { writeAnswer } from './message-writer.js';
 import { type DnsQuery, readQuery } from './query.js';
 import type { DnsAnswer, DnsRecord } from './records.js';
@@ -112,7 +112,7 @@ function unanswered(query: DnsQuery, why: NoAnswer): Buffer {
 
 /** As records of `name`, whatever names led to them there. */
 function addressesIn(message: Buffer, questionBytes: number, name: string, wanted: number): DnsRecord[] {
-  const places = recordPlaces(message, HEADER_BYTES + questionBytes) ?? [];
+  const places = recordOffsets(message, HEADER_BYTES + questionBytes) ?? [];
   return places
     .filter(({ section, type }) => section === 'answer' && type === wanted)
     .flatMap(({ dataAt, end }): DnsRecord[] => {

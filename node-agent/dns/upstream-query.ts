@@ -1,5 +1,5 @@
 /** Queries to other servers, and whether what comes back answers them. Pure. */
-import { flagBits, HEADER_BYTES, INTERNET, recordTypes } from './message-parts.js';
+import { flagBits, HEADER_BYTES, INTERNET, recordTypes } from './message-format.js';
 import { UDP_BYTES_MAX } from './reply.js';
 
 export interface AskedUpstream {

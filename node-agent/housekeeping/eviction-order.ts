@@ -6,7 +6,7 @@ import {
   type ContainerUse,
   type DiskPart,
   diskBytesOf,
-  type PodUse,
+  type PodFootprintUsage,
   requestOf,
   sumOf,
   type UsingPod,
@@ -49,7 +49,7 @@ export function evictionOrder<T extends UsingPod>(
   return ranked.map(({ one }) => one);
 }
 
-function usedOf(use: PodUse, resource: Shortage['resource'], part: DiskPart): number {
+function usedOf(use: PodFootprintUsage, resource: Shortage['resource'], part: DiskPart): number {
   if (resource === 'memory') return use.memoryBytes;
   if (resource === 'pids') return use.processes;
   if (resource === 'ephemeral-storage') return diskBytesOf(use, part);

@@ -2,17 +2,17 @@
  * Evicts pods that exceed their ephemeral storage limits, and pods on a node that is short of a resource. In a shortage
  * it first frees what nothing uses and then evicts one pod at a time.
  */
-import type { CaredAgent } from '../node/late-care.js';
-import type { PodActor } from '../pod/pod-actor.js';
+import type { HousekeepingContext } from '../node/lazy-housekeeping.js';
+import type { PodWorker } from '../pod/pod-worker.js';
 import { evictionMessage, evictionOrder } from './eviction-order.js';
 import type { ImageCleaner } from './image-cleaner.js';
 import type { MachineGauge } from './machine-gauge.js';
 import { PodMeter } from './pod-meter.js';
-import { hasStorageLimit, whyOverLimit } from './storage-limits.js';
+import { hasStorageLimit, findLimitViolation } from './storage-limits.js';
 import type { Shortage } from './thresholds.js';
 
-export interface EvictorParts {
-  readonly agent: CaredAgent;
+export interface EvictorDependencies {
+  readonly agent: HousekeepingContext;
   readonly images: Pick<ImageCleaner, 'removeUnused'>;
   readonly gauge: Pick<MachineGauge, 'sizesOf'>;
   readonly hasImageDisk: () => boolean;
@@ -26,15 +26,15 @@ const GRACE_SECONDS = 1;
 export class Evictor {
   #meter: Promise<PodMeter> | undefined;
 
-  constructor(private readonly parts: EvictorParts) {}
+  constructor(private readonly parts: EvictorDependencies) {}
 
   /** Evicts the pods that exceed their storage limits and returns them. */
-  async holdLimits(): Promise<PodActor[]> {
-    const evicted: PodActor[] = [];
+  async holdLimits(): Promise<PodWorker[]> {
+    const evicted: PodWorker[] = [];
     for (const actor of this.parts.agent.pods()) {
       if (!actor.holdsResources || !hasStorageLimit(actor.pod)) continue;
-      const use = await (await this.#loaded()).useOf(actor, 'disk');
-      const message = use && whyOverLimit(actor.pod, use, this.parts.hasImageDisk());
+      const use = await (await this.#getMeter()).useOf(actor, 'disk');
+      const message = use && findLimitViolation(actor.pod, use, this.parts.hasImageDisk());
       if (!message) continue;
       actor.evict({ reason: 'Evicted', message }, GRACE_SECONDS);
       evicted.push(actor);
@@ -43,12 +43,12 @@ export class Evictor {
   }
 
   /** Reclaims a resource and returns the pods that had to be evicted for it. */
-  async relieve(shortage: Shortage): Promise<PodActor[]> {
+  async relieve(shortage: Shortage): Promise<PodWorker[]> {
     const { agent, hasImageDisk } = this.parts;
     const { resource } = shortage;
     agent.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
-    if (await this.#freeWithoutHarm(shortage)) return [];
-    const meter = await this.#loaded();
+    if (await this.#reclaimUnused(shortage)) return [];
+    const meter = await this.#getMeter();
     const measured = resource === 'inodes' ? 'inodes' : resource === 'ephemeral-storage' ? 'disk' : 'memory';
     const using = [];
     for (const actor of [...agent.pods()].filter((one) => one.holdsResources))
@@ -62,7 +62,7 @@ export class Evictor {
   }
 
   /** Removes the containers of terminated pods and unused images. Returns whether that resolved all shortages. */
-  async #freeWithoutHarm({ resource, signal }: Shortage): Promise<boolean> {
+  async #reclaimUnused({ resource, signal }: Shortage): Promise<boolean> {
     const { agent, images, hasImageDisk, shortages } = this.parts;
     const isDisk = resource === 'ephemeral-storage' || resource === 'inodes';
     if (!isDisk || (hasImageDisk() && signal.startsWith('nodefs'))) return false;
@@ -74,7 +74,7 @@ export class Evictor {
     return (await shortages()).length === 0;
   }
 
-  #loaded(): Promise<PodMeter> {
+  #getMeter(): Promise<PodMeter> {
     return (this.#meter ??= this.#load());
   }
 

@@ -4,13 +4,13 @@
  */
 import { sleep } from '../../runtime/process/clock.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
-import type { CaredAgent } from '../node/late-care.js';
+import type { HousekeepingContext } from '../node/lazy-housekeeping.js';
 import { graceSecondsOf } from '../pod/pod-facts.js';
-import type { PodActor } from '../pod/pod-actor.js';
+import type { PodWorker } from '../pod/pod-worker.js';
 import type { ShutdownLock, ShutdownLocks } from './logind.js';
 
-export interface GracefulShutdownParts {
-  readonly agent: CaredAgent;
+export interface GracefulShutdownDependencies {
+  readonly agent: HousekeepingContext;
   readonly locks: ShutdownLocks;
   /** The total time allowed for the shutdown. */
   readonly seconds: number;
@@ -23,16 +23,16 @@ const TERMINATED = {
 } as const;
 
 /** The delay before taking the lock again. A shutdown can be cancelled, and the lock is lost when systemd restarts. */
-const AGAIN_MS = 5_000;
-const LOOK_MS = 100;
+const RETRY_MS = 5_000;
+const POLL_MS = 100;
 /** Time for the final statuses to reach the control plane. */
-const TELLING_MS = 1_000;
+const REPORT_MS = 1_000;
 
 export class GracefulShutdown {
   #lock: ShutdownLock | undefined;
   #isStopped = false;
 
-  constructor(private readonly parts: GracefulShutdownParts) {}
+  constructor(private readonly parts: GracefulShutdownDependencies) {}
 
   /** Throws if the shutdown cannot be delayed. */
   async start(): Promise<void> {
@@ -51,16 +51,16 @@ export class GracefulShutdown {
     while (!this.#isStopped) {
       const lock = (this.#lock = locks.take());
       // The lock cannot be acquired during a shutdown, so holding it for a while means that the shutdown was cancelled.
-      const had = agent.clock.after(AGAIN_MS, () => this.#setShuttingDown(false));
+      const had = agent.clock.after(RETRY_MS, () => this.#setShuttingDown(false));
       const begins = await lock.begins.then(
         () => true,
         (error: Error) =>
           agent.logger.warn({ error: error.message }, 'failed to hold the shutdown inhibitor lock; will retry'),
       );
       had.cancel();
-      if (begins && !this.#isStopped) await this.#endPods();
+      if (begins && !this.#isStopped) await this.#terminatePods();
       lock.release();
-      await sleep(agent.clock, AGAIN_MS);
+      await sleep(agent.clock, RETRY_MS);
     }
   }
 
@@ -72,26 +72,26 @@ export class GracefulShutdown {
   }
 
   /** Never rejects. Pods that do not stop in time are killed with the machine. */
-  async #endPods(): Promise<void> {
+  async #terminatePods(): Promise<void> {
     const { agent, seconds } = this.parts;
     this.#setShuttingDown(true);
     const criticalSeconds = Math.floor(seconds / 3);
     const active = [...agent.pods()].filter((actor) => actor.holdsResources);
-    await this.#end(
+    await this.#terminate(
       active.filter(({ pod }) => !isCritical(pod)),
       seconds - criticalSeconds,
     );
-    await this.#end(
+    await this.#terminate(
       active.filter(({ pod }) => isCritical(pod)),
       criticalSeconds,
     );
-    await sleep(agent.clock, TELLING_MS);
+    await sleep(agent.clock, REPORT_MS);
   }
 
-  async #end(actors: readonly PodActor[], seconds: number): Promise<void> {
+  async #terminate(actors: readonly PodWorker[], seconds: number): Promise<void> {
     const { clock } = this.parts.agent;
     for (const actor of actors) actor.terminate(TERMINATED, Math.min(graceSecondsOf(actor.pod), seconds));
     const endMs = clock.monotonic() + seconds * 1_000;
-    while (actors.some(({ stopped }) => !stopped) && clock.monotonic() < endMs) await sleep(clock, LOOK_MS);
+    while (actors.some(({ stopped }) => !stopped) && clock.monotonic() < endMs) await sleep(clock, POLL_MS);
   }
 }

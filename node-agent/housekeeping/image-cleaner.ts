@@ -9,7 +9,7 @@ import { containerNamed, namesOfContainers } from '../pod/pod-facts.js';
 import { type ContainerRuntime, type ContainerState, RuntimeError } from '../containers/container-runtime.js';
 import { fullName, type PulledImages } from './pulled-images.js';
 import type { Observed } from './thresholds.js';
-import { bytesToFree, type ImageRoom, type StoredImage, unusedImages, usedPercent } from './unused-images.js';
+import { bytesToFree, type ImageGcPolicy, type StoredImage, unusedImages, usedPercent } from './unused-images.js';
 
 /** A pod whose images are in use. */
 export interface ImageUser {
@@ -18,10 +18,10 @@ export interface ImageUser {
   readonly stopped: boolean;
 }
 
-export interface ImageCleanerParts {
+export interface ImageCleanerDependencies {
   readonly runtime: Pick<ContainerRuntime, 'list' | 'listImages' | 'removeImage'>;
   readonly pulled: PulledImages;
-  readonly room: ImageRoom;
+  readonly room: ImageGcPolicy;
   readonly clock: Pick<Clock, 'now'>;
   readonly logger: Logger;
   /** Returns the usage of the image filesystem, or undefined if it is on another machine. */
@@ -30,7 +30,7 @@ export interface ImageCleanerParts {
 }
 
 export class ImageCleaner {
-  constructor(private readonly parts: ImageCleanerParts) {}
+  constructor(private readonly parts: ImageCleanerDependencies) {}
 
   /**
    * Frees space down to the low threshold if usage exceeds the high one. Returns a message if it could not free enough.

@@ -72,13 +72,13 @@ export async function removeDeadLinks(root: string, engineFolder: string): Promi
     const byPod = await readlink(byContainer).catch(() => '');
     const file = await readlink(byPod).catch(() => '');
     const isOurs = file.startsWith(`${engineFolder}/`) && byPod.startsWith(`${root}/pods/`);
-    if (isOurs && !(await isThere(file))) await removeLinks([byPod, byContainer]);
+    if (isOurs && !(await exists(file))) await removeLinks([byPod, byContainer]);
   }
 }
 
 /** Whether another kubelet writes its logs here. A kubelet creates regular files, whereas Troupe creates only links. */
-export async function isKubelets(root: string): Promise<boolean> {
-  for (const pod of (await namesIn(path.join(root, 'pods'))).slice(0, LOOKED_AT_MAX)) {
+export async function isUsedByKubelet(root: string): Promise<boolean> {
+  for (const pod of (await namesIn(path.join(root, 'pods'))).slice(0, PODS_CHECKED_MAX)) {
     for (const container of await namesIn(path.join(root, 'pods', pod))) {
       const folder = path.join(root, 'pods', pod, container);
       for (const file of await namesIn(folder)) if ((await lstat(path.join(folder, file))).isFile()) return true;
@@ -87,11 +87,11 @@ export async function isKubelets(root: string): Promise<boolean> {
   return false;
 }
 
-const LOOKED_AT_MAX = 20;
+const PODS_CHECKED_MAX = 20;
 
 const namesIn = (folder: string): Promise<string[]> => readdir(folder).catch(() => []);
 
-const isThere = (file: string): Promise<boolean> =>
+const exists = (file: string): Promise<boolean> =>
   lstat(file).then(
     () => true,
     () => false,

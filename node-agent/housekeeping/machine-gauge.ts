@@ -38,8 +38,8 @@ export class LinuxGauge implements MachineGauge {
   }
 
   async sizesOf(folders: readonly string[], countsInodes: boolean): Promise<ReadonlyMap<string, number>> {
-    const { folderSizes } = await import('./folder-sizes.js');
-    return folderSizes(folders, countsInodes);
+    const { measureDirectories } = await import('./directory-sizes.js');
+    return measureDirectories(folders, countsInodes);
   }
 }
 

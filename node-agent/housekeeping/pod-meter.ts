@@ -2,14 +2,14 @@
  * Measures what pods use. Memory and processes come from cgroups. Disk usage requires visiting every file, so it is
  * measured only on demand.
  */
-import type { PodActor } from '../pod/pod-actor.js';
+import type { PodWorker } from '../pod/pod-worker.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import { type MachineFacts, runningOf } from '../kubelet-api/node-sample.js';
 import type { UsageReader } from '../cgroups/usage.js';
 import type { MachineGauge } from './machine-gauge.js';
-import type { ContainerUse, PodUse, VolumeUse } from './pod-use.js';
+import type { ContainerUse, PodFootprintUsage, VolumeUse } from './pod-use.js';
 
-export interface PodMeterParts {
+export interface PodMeterDependencies {
   readonly runtime: Pick<ContainerRuntime, 'written'>;
   readonly machine: MachineFacts;
   readonly reader: UsageReader;
@@ -20,10 +20,10 @@ export interface PodMeterParts {
 export type Measured = 'memory' | 'disk' | 'inodes';
 
 export class PodMeter {
-  constructor(private readonly parts: PodMeterParts) {}
+  constructor(private readonly parts: PodMeterDependencies) {}
 
   /** Returns undefined if the usage cannot be measured. */
-  async useOf(actor: PodActor, measured: Measured): Promise<PodUse | undefined> {
+  async useOf(actor: PodWorker, measured: Measured): Promise<PodFootprintUsage | undefined> {
     const running = runningOf(actor, this.parts.machine);
     try {
       const { whole, containers } = await this.parts.reader.pod(running, true);
@@ -45,7 +45,7 @@ export class PodMeter {
   }
 
   /** Measures the volumes that are on the node's disk and belong to this pod alone. */
-  async #volumesOf({ pod, volumePaths }: PodActor, countsInodes: boolean): Promise<VolumeUse[]> {
+  async #volumesOf({ pod, volumePaths }: PodWorker, countsInodes: boolean): Promise<VolumeUse[]> {
     const own = (pod.spec.volumes ?? []).filter(
       ({ configMap, emptyDir }) => configMap || (emptyDir && emptyDir.medium !== 'Memory'),
     );

@@ -1,7 +1,7 @@
 /** A pod's usage of the resources that a node can run out of. Pure. */
 import type { Pod } from '../../schemas/meta/object.js';
-import { amountsOf, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
-import type { Scarce } from './thresholds.js';
+import { amountsOf, podRequests } from '../../schemas/kinds/pod/pod-requests.js';
+import type { EvictionResource } from './thresholds.js';
 
 export interface ContainerUse {
   readonly name: string;
@@ -17,7 +17,7 @@ export interface VolumeUse {
   readonly inodes: number;
 }
 
-export interface PodUse {
+export interface PodFootprintUsage {
   readonly memoryBytes: number;
   readonly processes: number;
   readonly containers: readonly ContainerUse[];
@@ -28,7 +28,7 @@ export interface PodUse {
 export interface UsingPod {
   readonly pod: Pod;
   /** Undefined if the usage could not be measured. */
-  readonly use: PodUse | undefined;
+  readonly use: PodFootprintUsage | undefined;
 }
 
 /**
@@ -39,17 +39,17 @@ export type DiskPart = 'all' | 'images' | 'others';
 export const sumOf = <T>(all: readonly T[], one: (each: T) => number): number =>
   all.reduce((sum, each) => sum + one(each), 0);
 
-export function diskBytesOf({ containers, volumes }: PodUse, part: DiskPart): number {
+export function diskBytesOf({ containers, volumes }: PodFootprintUsage, part: DiskPart): number {
   const layers = part === 'others' ? 0 : sumOf(containers, ({ layerBytes }) => layerBytes);
   if (part === 'images') return layers;
   return layers + sumOf(containers, ({ logBytes }) => logBytes) + sumOf(volumes, ({ bytes }) => bytes);
 }
 
 /** Pod-level requests, if present, replace those of the containers. */
-export function requestOf({ spec }: Pod, resource: Scarce): number {
+export function requestOf({ spec }: Pod, resource: EvictionResource): number {
   const { overhead, ...without } = spec;
   const whole = { ...spec.resources?.requests, ...spec.resources?.limits };
-  const requests = Object.keys(whole).length > 0 ? amountsOf(spec.resources?.requests) : podNeeds(without);
+  const requests = Object.keys(whole).length > 0 ? amountsOf(spec.resources?.requests) : podRequests(without);
   const request = requests[resource] ?? 0;
   return request > 0 ? request + (amountsOf(overhead)[resource] ?? 0) : 0;
 }

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import { formatImageReference, parseImageReference } from '../containers/image-reference.js';
-import type { KeptText } from './kept-text.js';
+import type { PersistedText } from './persisted-text.js';
 
 export interface PulledImage {
   /** The image ID at the time of the pull. The name may since have been reassigned to a locally built image. */
@@ -24,7 +24,7 @@ export class PulledImages {
   #saving: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly list: KeptText,
+    private readonly list: PersistedText,
     private readonly clock: Pick<Clock, 'now'>,
   ) {}
 

@@ -2,38 +2,38 @@
  * Checks a pod's ephemeral storage limits. As with the kubelet, nothing prevents a pod from writing more, but it is
  * then evicted. Pure.
  */
-import { podLimits } from '../../schemas/kinds/pod/pod-needs.js';
+import { podLimits } from '../../schemas/kinds/pod/pod-requests.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { canonicalQuantity, quantityOfBytes, sumQuantities, valueOf } from '../../schemas/meta/quantity.js';
-import { diskBytesOf, type PodUse } from './pod-use.js';
+import { diskBytesOf, type PodFootprintUsage } from './pod-use.js';
 
 const DISK = 'ephemeral-storage';
 
 /** Whether the pod's disk usage needs to be measured. */
 export function hasStorageLimit(pod: Pod): boolean {
-  return sizedFolders(pod).length > 0 || Boolean(podLimits(pod.spec)[DISK]);
+  return sizedDirectories(pod).length > 0 || Boolean(podLimits(pod.spec)[DISK]);
 }
 
 /** Returns the disk-backed emptyDir volumes with a size limit. Memory-backed ones enforce their own. */
-const sizedFolders = ({ spec }: Pod) =>
+const sizedDirectories = ({ spec }: Pod) =>
   (spec.volumes ?? []).flatMap(({ name, emptyDir }) => {
     const { sizeLimit, medium } = emptyDir ?? {};
     return sizeLimit && medium !== 'Memory' && valueOf(sizeLimit) > 0 ? [{ name, sizeLimit }] : [];
   });
 
 /** Returns the eviction message, or undefined while the pod is within its limits. */
-export function whyOverLimit(pod: Pod, use: PodUse, hasImageDisk: boolean): string | undefined {
+export function findLimitViolation(pod: Pod, use: PodFootprintUsage, hasImageDisk: boolean): string | undefined {
   if (isCritical(pod)) return undefined;
-  const folder = sizedFolders(pod).find(
+  const folder = sizedDirectories(pod).find(
     ({ name, sizeLimit }) => (use.volumes.find((volume) => volume.name === name)?.bytes ?? 0) > valueOf(sizeLimit),
   );
   if (folder)
     return `Usage of EmptyDir volume ${quoted(folder.name)} exceeds the limit ${quoted(textOf(folder.sizeLimit))}. `;
-  return whyPodIsOver(pod, use) ?? whyContainerIsOver(pod, use, hasImageDisk);
+  return findPodViolation(pod, use) ?? findContainerViolation(pod, use, hasImageDisk);
 }
 
-function whyPodIsOver({ spec }: Pod, use: PodUse): string | undefined {
+function findPodViolation({ spec }: Pod, use: PodFootprintUsage): string | undefined {
   const limit = podLimits(spec)[DISK];
   if (limit === undefined || diskBytesOf(use, 'all') <= limit) return undefined;
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
@@ -44,7 +44,7 @@ function whyPodIsOver({ spec }: Pod, use: PodUse): string | undefined {
   return `Pod ephemeral local storage usage exceeds the total limit of containers ${text}. `;
 }
 
-function whyContainerIsOver({ spec }: Pod, use: PodUse, hasImageDisk: boolean): string | undefined {
+function findContainerViolation({ spec }: Pod, use: PodFootprintUsage, hasImageDisk: boolean): string | undefined {
   for (const { name, logBytes, layerBytes } of use.containers) {
     const limit = spec.containers.find((container) => container.name === name)?.resources?.limits?.[DISK];
     const written = logBytes + (hasImageDisk ? 0 : layerBytes);

@@ -9,11 +9,11 @@ import {
 import type { Pressure } from '../node/pressure.js';
 
 /** A resource that pods can exhaust. */
-export type Scarce = 'memory' | 'ephemeral-storage' | 'inodes' | 'pids';
+export type EvictionResource = 'memory' | 'ephemeral-storage' | 'inodes' | 'pids';
 
 interface Meaning {
   readonly pressure: Pressure;
-  readonly resource: Scarce;
+  readonly resource: EvictionResource;
 }
 
 const SIGNALS = {
@@ -51,12 +51,12 @@ export interface Shortage extends Meaning, Threshold {
  * Parses a list such as `memory.available<100Mi,nodefs.available<10%`, like the kubelet's `--eviction-hard`. Signals
  * that are not listed are not monitored. Throws Error for invalid input.
  */
-export function thresholdsIn(text: string): readonly Threshold[] {
+export function parseThresholds(text: string): readonly Threshold[] {
   const statements = text.split(',').filter((part) => part.trim() !== '');
   const thresholds = statements.map((statement): Threshold => {
     const [signal = '', least = ''] = statement.split('<', 2).map((part) => part.trim());
     if (!isSignal(signal)) throw new Error(`--eviction-hard: unsupported eviction signal ${JSON.stringify(signal)}`);
-    const why = whyNoAmount(least);
+    const why = validateAmount(least);
     if (why === undefined) return { signal, least };
     throw new Error(`--eviction-hard: ${JSON.stringify(statement)}: ${why}`);
   });
@@ -65,7 +65,7 @@ export function thresholdsIn(text: string): readonly Threshold[] {
 
 const isSignal = (name: string): name is Signal => Object.hasOwn(SIGNALS, name);
 
-function whyNoAmount(text: string): string | undefined {
+function validateAmount(text: string): string | undefined {
   const [, percent] = /^(\d+(?:\.\d+)?)%$/.exec(text) ?? [];
   if (percent !== undefined) return Number(percent) <= 100 ? undefined : 'the threshold must be at most 100%';
   return findQuantityError(text) ?? (valueOf(text) > 0 ? undefined : 'the threshold must be greater than 0');

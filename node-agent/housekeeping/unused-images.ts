@@ -19,7 +19,7 @@ export interface UnusedImage {
 }
 
 /** The disk usage at which image garbage collection starts, and the usage at which it stops. */
-export interface ImageRoom {
+export interface ImageGcPolicy {
   readonly highPercent: number;
   readonly lowPercent: number;
   /** Absolute limits for large disks: collection starts only below `least` free bytes and stops at `enough`. */
@@ -67,7 +67,7 @@ function candidateOf({ id, names }: StoredImage, pulled: ReadonlyMap<string, Pul
 }
 
 /** Returns 0 while there is enough free space. */
-export function bytesToFree(disk: Observed, room: ImageRoom): number {
+export function bytesToFree(disk: Observed, room: ImageGcPolicy): number {
   const { highPercent, lowPercent, freeBytes = { least: Infinity, enough: Infinity } } = room;
   const { capacity, available } = disk;
   if (capacity === 0 || usedPercent(disk) < highPercent || available >= freeBytes.least) return 0;

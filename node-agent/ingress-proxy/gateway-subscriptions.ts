@@ -17,7 +17,7 @@ import {
   routeFeeds,
 } from '../../schemas/messages/gateway-feeds.js';
 import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
-import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 
 export class GatewaySubscriptions {
   readonly #classes;
@@ -28,7 +28,7 @@ export class GatewaySubscriptions {
   readonly #grants;
   readonly #labels;
 
-  constructor(feeds: Pick<HeardFeeds, 'hear'>, onChange: () => void) {
+  constructor(feeds: Pick<FeedSubscriptions, 'hear'>, onChange: () => void) {
     this.#classes = feeds.hear(gatewayClassFeed);
     this.#gateways = feeds.hear(gatewayFeed);
     this.#sets = feeds.hear(listenerSetFeed);

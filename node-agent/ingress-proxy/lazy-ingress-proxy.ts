@@ -10,7 +10,7 @@ import {
 import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
-import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { IngressProxyReconciler } from './ingress-proxy-reconciler.js';
 import type { ProxySettings } from './haproxy/proxy-settings.js';
 import type { LogDestination } from './requests/request-log.js';
@@ -39,7 +39,7 @@ export interface IngressProxyDependencies {
 
 /** What the ingress proxy needs from the node agent. */
 export interface IngressProxyAgent {
-  readonly feeds: HeardFeeds;
+  readonly feeds: FeedSubscriptions;
   readonly edgeSecrets: ConfigSource<Secret>;
   readonly edgeAuthorities: ConfigSource<ConfigMap>;
   tellEvent(type: 'Normal' | 'Warning', reason: string, message: string): void;

@@ -7,11 +7,11 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGzip } from 'node:zlib';
 import type { BusStream } from '../../bus/stream.js';
-import { duplexOf } from '../../bus/stream-duplex.js';
+import { toDuplex } from '../../bus/stream-duplex.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type LogOptions, type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
 import type { UsageSample } from '../../schemas/messages/node-usage.js';
-import type { HostTales } from '../node/node-streams.js';
+import type { NodeReports } from '../node/node-streams.js';
 import { agentMetrics, probeMetrics } from './agent-metrics.js';
 import { cadvisorMetrics } from './cadvisor-metrics.js';
 import { type KnownPod, type MachineFacts, NodeSampler } from './node-sample.js';
@@ -26,7 +26,7 @@ export interface EndpointParts {
   readonly nodeName: string;
   readonly clock: Clock;
   readonly usage: UsageReader;
-  readonly tells?: HostTales | undefined;
+  readonly tells?: NodeReports | undefined;
   machine(): MachineFacts;
   pods(): Iterable<KnownPod>;
   /** Writes a container's log to the stream, then closes the stream, passing on any error. */
@@ -50,7 +50,7 @@ export class AgentEndpoints {
 
   /** Serves the stream as one HTTP connection. */
   serve(stream: BusStream): void {
-    const socket = duplexOf(stream, streamChannel.data);
+    const socket = toDuplex(stream, streamChannel.data);
     socket.on('error', () => {}); // The client disconnected.
     this.#server.emit('connection', socket);
   }

@@ -10,7 +10,7 @@ import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../../s
 import type { NodeNetworkContext } from '../../networking/services/frontends.js';
 import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import { PairedAddresses } from '../../networking/services/paired-addresses.js';
-import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { letPodsPass } from './forwarding.js';
 import { markOf } from './machines/paths-removal.js';
 import { hasTable, programPath, runProgram } from './machine-program.js';
@@ -110,7 +110,7 @@ export class NodeNetwork {
   }
 
   /** Starts synchronizing Service rules with the control plane. */
-  follow(feeds: Pick<HeardFeeds, 'hear' | 'onAnswered'>, place: NodeNetworkContext): void {
+  follow(feeds: Pick<FeedSubscriptions, 'hear' | 'onAnswered'>, place: NodeNetworkContext): void {
     const { rules, options } = this;
     const { addresses } = place;
     this.#place = place;

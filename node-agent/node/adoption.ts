@@ -7,7 +7,7 @@ import { SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 
-export interface Found {
+export interface ExistingPod {
   readonly sandboxes: Sandbox[];
   readonly containers: ContainerState[];
   /** A runtime event arrived after the listing, so the pod must be inspected again. */
@@ -16,17 +16,17 @@ export interface Found {
 
 /** Is notified when the removal of an orphaned pod begins and when it finishes or fails. */
 export interface OrphanWatcher {
-  begin(uid: string, found: Found): void;
+  begin(uid: string, found: ExistingPod): void;
   end(uid: string): void;
 }
 
 const ORPHAN_GRACE_SECONDS = 30;
 
 export class Adoption {
-  #found = new Map<string, Found>();
+  #found = new Map<string, ExistingPod>();
   /** Pods that received runtime events while they had no worker. */
-  readonly #missed = new SparseSet<string>();
-  #answered = false;
+  readonly #stale = new SparseSet<string>();
+  #synced = false;
 
   constructor(
     private readonly runtime: ContainerRuntime,
@@ -35,22 +35,22 @@ export class Adoption {
   ) {}
 
   /** Lists all sandboxes and containers, grouped by pod UID. Throws RuntimeError `unavailable`. */
-  async list(): Promise<ReadonlyMap<string, Found>> {
+  async list(): Promise<ReadonlyMap<string, ExistingPod>> {
     const { sandboxes, containers } = await this.runtime.list();
-    const found = new Map<string, Found>();
-    for (const sandbox of sandboxes) this.#of(found, sandbox.pod.uid).sandboxes.push(sandbox);
-    for (const container of containers) this.#of(found, container.pod.uid).containers.push(container);
+    const found = new Map<string, ExistingPod>();
+    for (const sandbox of sandboxes) this.#entryFor(found, sandbox.pod.uid).sandboxes.push(sandbox);
+    for (const container of containers) this.#entryFor(found, container.pod.uid).containers.push(container);
     this.#found = new Map(found);
     return found;
   }
 
   /** Adds the sandboxes and containers that a simulated node has resumed. */
   add(sandboxes: readonly Sandbox[], containers: readonly ContainerState[]): void {
-    for (const sandbox of sandboxes) this.#of(this.#found, sandbox.pod.uid).sandboxes.push(sandbox);
-    for (const container of containers) this.#of(this.#found, container.pod.uid).containers.push(container);
+    for (const sandbox of sandboxes) this.#entryFor(this.#found, sandbox.pod.uid).sandboxes.push(sandbox);
+    for (const container of containers) this.#entryFor(this.#found, container.pod.uid).containers.push(container);
   }
 
-  #of(found: Map<string, Found>, uid: string): Found {
+  #entryFor(found: Map<string, ExistingPod>, uid: string): ExistingPod {
     const known = found.get(uid) ?? { sandboxes: [], containers: [] };
     found.set(uid, known);
     return known;
@@ -59,28 +59,28 @@ export class Adoption {
   /**
    * Returns the existing sandboxes and containers of a pod whose worker is starting. Each entry is returned only once.
    */
-  take(uid: string): Found | undefined {
+  take(uid: string): ExistingPod | undefined {
     const found = this.#found.get(uid);
     this.#found.delete(uid);
-    const isOld = this.#missed.delete(uid);
+    const isOld = this.#stale.delete(uid);
     return found && { ...found, isOld };
   }
 
   /** Records a runtime event for a pod that has no worker yet, which makes its listing stale. */
   missed(uid: string): void {
-    if (!this.#answered || this.#found.has(uid)) this.#missed.add(uid);
+    if (!this.#synced || this.#found.has(uid)) this.#stale.add(uid);
   }
 
   /**
    * Records that the control plane has sent the desired pods. From now on, a pod that is not among them is an orphan.
    */
   answered(): void {
-    this.#answered = true;
+    this.#synced = true;
   }
 
   /** Whether unadopted pods exist and the control plane has not yet sent the desired pods. */
   get hasUnclaimed(): boolean {
-    return !this.#answered && this.#found.size > 0;
+    return !this.#synced && this.#found.size > 0;
   }
 
   /**
@@ -88,10 +88,10 @@ export class Adoption {
    * be removed.
    */
   async removeOrphans(isWanted: (uid: string) => boolean, watcher: OrphanWatcher): Promise<void> {
-    if (!this.#answered) return;
+    if (!this.#synced) return;
     const orphans = [...this.#found].filter(([uid]) => !isWanted(uid));
     for (const [uid] of orphans) this.#found.delete(uid);
-    for (const uid of this.#missed) if (!isWanted(uid)) this.#missed.delete(uid);
+    for (const uid of this.#stale) if (!isWanted(uid)) this.#stale.delete(uid);
     for (const [uid, found] of orphans) watcher.begin(uid, found);
     try {
       await Promise.all(orphans.map(([uid, found]) => this.#remove(uid, found).finally(() => watcher.end(uid))));
@@ -101,7 +101,7 @@ export class Adoption {
     }
   }
 
-  async #remove(uid: string, { sandboxes, containers }: Found): Promise<void> {
+  async #remove(uid: string, { sandboxes, containers }: ExistingPod): Promise<void> {
     this.logger.info({ uid, containers: containers.length }, 'removing orphaned pod');
     await Promise.all(containers.map(({ id }) => this.runtime.stopContainer(id, ORPHAN_GRACE_SECONDS)));
     await Promise.all(containers.map(({ id }) => this.runtime.removeContainer(id)));

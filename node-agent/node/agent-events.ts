@@ -6,7 +6,7 @@ import type { Machine } from './machine.js';
 import { fieldPathOf } from '../pod/pod-facts.js';
 import type { UpLink } from './up-link.js';
 
-export interface AgentEventsParts {
+export interface AgentEventsDependencies {
   readonly nodeName: string;
   readonly turn: Turn;
   readonly link: UpLink;
@@ -18,7 +18,7 @@ export interface AgentEventsParts {
 export class AgentEvents {
   readonly #outbox: EventOutbox;
 
-  constructor(private readonly parts: AgentEventsParts) {
+  constructor(private readonly parts: AgentEventsDependencies) {
     this.#outbox = new EventOutbox(parts.turn, async (events) => parts.link.ask('events', { events }));
   }
 

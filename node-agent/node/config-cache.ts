@@ -5,25 +5,25 @@ import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-fe
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
-import { heardOnce } from '../feeds/heard-once.js';
-import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import { waitForFeed } from '../feeds/wait-for-feed.js';
+import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { ConfigSource } from '../pod/pod-services.js';
 import { runtimeHandlers } from '../../schemas/messages/node-feeds.js';
 import type { UpLink } from './up-link.js';
 
-interface Kept {
+interface CacheEntry {
   readonly atMs: number;
   readonly value: Promise<unknown>;
 }
 
 export class ConfigCache implements ConfigSource {
-  readonly #kept = new SparseMap<string, Kept>();
-  #knowsServices: Promise<void> | undefined;
+  readonly #entries = new SparseMap<string, CacheEntry>();
+  #servicesSynced: Promise<void> | undefined;
 
   constructor(
     private readonly link: Pick<UpLink, 'ask'>,
     private readonly clock: Clock,
-    private readonly feeds: Pick<HeardFeeds, 'hear'>,
+    private readonly feeds: Pick<FeedSubscriptions, 'hear'>,
     /** Whether to subscribe to Services for pods' environment variables. False for simulated nodes. */
     private readonly hearsServices = false,
   ) {
@@ -65,8 +65,8 @@ export class ConfigCache implements ConfigSource {
   async services(): Promise<ReadonlyMap<string, ServiceItem>> {
     if (!this.hearsServices) return new Map();
     const heard = this.feeds.hear(serviceFeed);
-    this.#knowsServices ??= heardOnce(heard, this.clock);
-    await this.#knowsServices;
+    this.#servicesSynced ??= waitForFeed(heard, this.clock);
+    await this.#servicesSynced;
     return heard.items;
   }
 
@@ -87,23 +87,23 @@ export class ConfigCache implements ConfigSource {
   }
 
   forget(kind: 'ConfigMap' | 'Secret', namespace: string, name: string): void {
-    this.#kept.delete(`${kind}/${namespace}/${name}`);
+    this.#entries.delete(`${kind}/${namespace}/${name}`);
   }
 
   /** Drops objects that no pod references any more, so that Secrets do not stay in memory. */
   keepOnly(mentioned: ReadonlySet<string>): void {
-    for (const key of this.#kept.keys()) if (!mentioned.has(key)) this.#kept.delete(key);
+    for (const key of this.#entries.keys()) if (!mentioned.has(key)) this.#entries.delete(key);
   }
 
   /** Caches only objects that exist, because a missing one may be created at any time. */
   #read<T>(key: string, ask: () => Promise<T | undefined>): Promise<T | undefined> {
     const nowMs = this.clock.monotonic();
-    const kept = this.#kept.get(key);
+    const kept = this.#entries.get(key);
     if (kept && nowMs - kept.atMs < agentLimits.configRefreshMs) return kept.value as Promise<T | undefined>;
     const value = ask();
-    this.#kept.set(key, { atMs: nowMs, value });
+    this.#entries.set(key, { atMs: nowMs, value });
     const drop = () => {
-      if (this.#kept.get(key)?.value === value) this.#kept.delete(key);
+      if (this.#entries.get(key)?.value === value) this.#entries.delete(key);
     };
     value.then((found) => found === undefined && drop(), drop);
     return value;

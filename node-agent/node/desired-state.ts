@@ -51,7 +51,7 @@ export class DesiredState {
    * the known pod.
    */
   replace({ storeGeneration, revision, pods, token }: DesiredPods): Verdict {
-    if (this.#isOld(storeGeneration, revision) || !this.#speaksFor(token)) return ignored;
+    if (this.#isStale(storeGeneration, revision) || !this.#acceptToken(token)) return ignored;
     const wanted = new Set(pods.map((pod) => pod.metadata.uid));
     const removed = [...this.pods.values()]
       .filter((pod) => !wanted.has(pod.metadata.uid) && isOlder(pod, storeGeneration, revision))
@@ -66,14 +66,14 @@ export class DesiredState {
    * been lost. Returns the new pods.
    */
   join({ storeGeneration, revision, pods, token }: DesiredPods): readonly Pod[] {
-    if (this.#isOld(storeGeneration, revision) || !this.#speaksFor(token)) return [];
+    if (this.#isStale(storeGeneration, revision) || !this.#acceptToken(token)) return [];
     const added = pods.filter((pod) => !this.pods.has(pod.metadata.uid));
     for (const pod of added) this.#copy.put(pod.metadata.uid, pod);
     return added;
   }
 
   change({ storeGeneration, after, revision, pods, removed, token }: ChangedPods): Verdict {
-    if (this.#isOld(storeGeneration, revision) || !this.#speaksFor(token)) return ignored;
+    if (this.#isStale(storeGeneration, revision) || !this.#acceptToken(token)) return ignored;
     const gone = removed.map(({ uid }) => uid);
     const follows = storeGeneration === this.#generation && this.#copy.follow(after, revision, pods.map(byUid), gone);
     return follows ? { kind: 'obey', pods, removed: gone } : { kind: 'gap' };
@@ -84,7 +84,7 @@ export class DesiredState {
    * pods get only the rest of their grace period.
    */
   restore({ storeGeneration, revision, pods, token }: DesiredPods, nowMs: number): void {
-    this.#speaksFor(token);
+    this.#acceptToken(token);
     this.#generation = storeGeneration;
     const going = pods.map((pod) => byUid(withGraceLeft(pod, nowMs)));
     this.#copy.move(revision, going, []);
@@ -111,7 +111,7 @@ export class DesiredState {
   }
 
   /** Returns false for the token of a node-link owner that has been superseded. */
-  #speaksFor(token: string | undefined): boolean {
+  #acceptToken(token: string | undefined): boolean {
     if (token === undefined) return true;
     const [generation = 0, epoch = 0] = token.split('.').map(Number);
     const [highestGeneration, highestEpoch] = this.#owner;
@@ -121,7 +121,7 @@ export class DesiredState {
     return true;
   }
 
-  #isOld(generation: number, revision: number): boolean {
+  #isStale(generation: number, revision: number): boolean {
     if (generation !== this.#generation) return generation < this.#generation;
     return revision < this.revision;
   }

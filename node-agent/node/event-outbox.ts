@@ -9,7 +9,7 @@ import { agentLimits } from '../agent-limits.js';
 export class EventOutbox {
   #waiting: NodeEvent[] = [];
   #scheduled = false;
-  #underWay = false;
+  #sending = false;
 
   constructor(
     private readonly turn: Turn,
@@ -28,7 +28,7 @@ export class EventOutbox {
   }
 
   #schedule(): void {
-    if (this.#scheduled || this.#underWay || this.#waiting.length === 0) return;
+    if (this.#scheduled || this.#sending || this.#waiting.length === 0) return;
     this.#scheduled = true;
     this.turn.afterThisTurn(() => {
       this.#scheduled = false;
@@ -37,17 +37,17 @@ export class EventOutbox {
   }
 
   async #flush(): Promise<void> {
-    if (this.#underWay) return;
+    if (this.#sending) return;
     const batch = this.#waiting.slice(0, agentLimits.eventsPerAskMax);
     if (batch.length === 0) return;
-    this.#underWay = true;
+    this.#sending = true;
     try {
       await this.send(batch);
       this.#waiting = this.#waiting.slice(batch.length);
-      this.#underWay = false;
+      this.#sending = false;
       this.#schedule();
     } catch {
-      this.#underWay = false; // The batch is retried at the next registration or event.
+      this.#sending = false; // The batch is retried at the next registration or event.
     }
   }
 }

@@ -16,7 +16,7 @@ export const RUNTIME_DOWN = 'container runtime is down';
  * How long runtime info is reused. The first status immediately follows the first query, and the engine is slow to
  * count its objects.
  */
-const ANSWER_FRESH_MS = 1_000;
+const INFO_TTL_MS = 1_000;
 
 const readiness = (status: NodeStatus | undefined) => status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 
@@ -24,7 +24,7 @@ export class Machine implements MachineFacts {
   #info: RuntimeInfo | undefined;
   #connected = false;
   #down: string | undefined = RUNTIME_DOWN;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #refreshedMs = Number.NEGATIVE_INFINITY;
   #sent: NodeStatus | undefined;
   #sentMs = 0;
   #unsent = false;
@@ -104,7 +104,7 @@ export class Machine implements MachineFacts {
   /** Refreshes the runtime info. Throws RuntimeError. */
   async ask(): Promise<void> {
     this.#info = await this.runtime.info();
-    this.#askedMs = this.clock.monotonic();
+    this.#refreshedMs = this.clock.monotonic();
   }
 
   setConnected(): void {
@@ -121,7 +121,7 @@ export class Machine implements MachineFacts {
   async status(): Promise<NodeStatus> {
     let images: Awaited<ReturnType<ContainerRuntime['listImages']>> = [];
     try {
-      if (this.clock.monotonic() - this.#askedMs > ANSWER_FRESH_MS) await this.ask();
+      if (this.clock.monotonic() - this.#refreshedMs > INFO_TTL_MS) await this.ask();
       images = await this.runtime.listImages();
       if (this.#connected) this.#down = undefined;
     } catch {

@@ -13,20 +13,20 @@ import { ExecSlots } from '../probes/exec-slots.js';
 import { Adoption } from './adoption.js';
 import { AgentEvents } from './agent-events.js';
 import { agentLimits } from '../agent-limits.js';
-import type { NodeAgentOptions, NodeAgentParts } from './agent-parts.js';
+import type { NodeAgentOptions, NodeAgentDependencies } from './agent-dependencies.js';
 import { ConfigCache } from './config-cache.js';
 import { DesiredState } from './desired-state.js';
 import { OwnHeartbeat } from './heartbeat-schedule.js';
-import { HeardFeeds } from '../feeds/heard-feeds.js';
-import { LateCare } from './late-care.js';
+import { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
+import { LazyHousekeeping } from './lazy-housekeeping.js';
 import { Machine } from './machine.js';
-import { answerOf } from './node-answers.js';
+import { handleNodeRequest } from './node-requests.js';
 import { NodePods } from './node-pods.js';
 import { NodeStreams } from './node-streams.js';
-import type { PodActor } from '../pod/pod-actor.js';
-import { PodOrders } from './pod-orders.js';
+import type { PodWorker } from '../pod/pod-worker.js';
+import { PodSync } from './pod-sync.js';
 import type { PodServices } from '../pod/pod-services.js';
-import { PodShares } from './pod-shares.js';
+import { PodCgroupSync } from './pod-cgroup-sync.js';
 import { Registration } from './registration.js';
 import { RuntimeConnection } from './runtime-connection.js';
 import { StateSaver } from './state-saver.js';
@@ -34,10 +34,10 @@ import { StatusReporter } from './status-reporter.js';
 import { UpLink } from './up-link.js';
 
 export class NodeAgent {
-  readonly #parts: NodeAgentParts;
+  readonly #deps: NodeAgentDependencies;
   readonly #options: NodeAgentOptions;
   /** Cluster-wide state that the agent subscribes to. */
-  readonly feeds: HeardFeeds;
+  readonly feeds: FeedSubscriptions;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -48,23 +48,23 @@ export class NodeAgent {
   readonly #streams: NodeStreams;
   readonly #registration: Registration;
   readonly #link: UpLink;
-  readonly #orders: PodOrders;
+  readonly #sync: PodSync;
   readonly #runtime: RuntimeConnection;
-  readonly #shares: PodShares;
+  readonly #shares: PodCgroupSync;
   /** Undefined on simulated nodes. */
-  readonly #care: LateCare | undefined;
+  readonly #housekeeping: LazyHousekeeping | undefined;
   readonly #subscriptions: Subscription[] = [];
   #stopped = false;
   #heartbeat: Timer | undefined;
   readonly #onConfig: Partial<Record<'ConfigMap' | 'Secret', (key: ObjectKey) => void>> = {};
 
-  constructor(parts: NodeAgentParts) {
-    this.#parts = parts;
+  constructor(parts: NodeAgentDependencies) {
+    this.#deps = parts;
     this.#options = parts.options ?? {};
     const { bus, nodeName, random, clock, turn, logger } = parts;
     const incarnation = random.uuid();
     const link = (this.#link = new UpLink(bus, nodeName, random));
-    const feeds = (this.feeds = new HeardFeeds(parts, () => void this.#registration.beat()));
+    const feeds = (this.feeds = new FeedSubscriptions(parts, () => void this.#registration.beat()));
     const config = new ConfigCache(link, clock, feeds, this.#options.serviceLinks);
     const desired = this.#desired;
     const machine = (this.#machine = new Machine(parts.runtime, this.#options, clock));
@@ -76,7 +76,7 @@ export class NodeAgent {
       clock,
       turn,
       logger,
-      report: (message) => this.#orders.report(message),
+      report: (message) => this.#sync.report(message),
       onLost: () => registration.lost(),
     }));
     const services = this.#servicesOf(config);
@@ -104,12 +104,12 @@ export class NodeAgent {
       onRefusal: this.#options.onRefusal,
     }));
     const shared = { clock, machine, adoption, pods };
-    this.#orders = new PodOrders({ ...shared, incarnation, link, desired, saver, reporter, registration });
+    this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...parts, ...shared, connected: () => this.#connected() });
-    this.#shares = new PodShares({ ...parts, machine, pods: () => pods.all() });
+    this.#shares = new PodCgroupSync({ ...parts, machine, pods: () => pods.all() });
     this.#streams = new NodeStreams({ ...parts, machine, pods: () => pods.all() });
     const cared = { ...parts, machine, pods: () => pods.all(), event: events.ofNode.bind(events) };
-    this.#care = parts.care && new LateCare(parts.care, cared);
+    this.#housekeeping = parts.care && new LazyHousekeeping(parts.care, cared);
   }
 
   /** Requests a tunnel to the API for a pod. Resolves once a gateway has opened a stream for it. */
@@ -145,11 +145,11 @@ export class NodeAgent {
   }
 
   get nodeName(): string {
-    return this.#parts.nodeName;
+    return this.#deps.nodeName;
   }
 
   /** The workers of this node's pods, for inspection. */
-  get pods(): Iterable<PodActor> {
+  get pods(): Iterable<PodWorker> {
     return this.#pods.all();
   }
 
@@ -158,11 +158,11 @@ export class NodeAgent {
    * state.
    */
   async start(): Promise<void> {
-    const { bus, nodeName, dataStore, clock, random, volumes } = this.#parts;
+    const { bus, nodeName, dataStore, clock, random, volumes } = this.#deps;
     this.#subscriptions.push(
-      bus.subscribe(nodeDownSubject(nodeName), (message) => this.#told(message)),
+      bus.subscribe(nodeDownSubject(nodeName), (message) => this.#onMessage(message)),
       bus.serve(nodeAskSubject(nodeName), (ask) =>
-        answerOf(ask, { desired: this.#desired, volumes, streams: this.#streams }),
+        handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams }),
       ),
       bus.serveStreams(nodeStreamSubject(nodeName), (open, stream) => {
         void this.#streams.serve(open as StreamOpen, stream);
@@ -172,9 +172,9 @@ export class NodeAgent {
     const saved = await dataStore.load();
     if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
     await this.#runtime.connect();
-    const heartbeats = this.#parts.heartbeats ?? new OwnHeartbeat(clock, random);
+    const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.beat());
-    this.#care?.start();
+    this.#housekeeping?.start();
     await this.#registration.start();
   }
 
@@ -189,31 +189,31 @@ export class NodeAgent {
     this.feeds.stop();
     this.#pods.stop();
     this.#shares.stop();
-    this.#care?.stop();
+    this.#housekeeping?.stop();
     await this.#saver.stop();
   }
 
   #servicesOf(config: ConfigCache): PodServices {
     const { clusterDomain = 'cluster.local', clusterDns, apiService } = this.#options;
     return {
-      ...this.#parts,
-      slots: new ExecSlots(agentLimits.execProbesMax, this.#parts.clock),
+      ...this.#deps,
+      slots: new ExecSlots(agentLimits.execProbesMax, this.#deps.clock),
       config,
       clusterDomain,
       clusterDns,
       apiService,
       machine: this.#machine,
       event: (...event) => this.#events.ofPod(...event),
-      imagePulled: async (...image) => this.#care?.pulled(...image),
-      imageNeeds: async (...image) => this.#care?.neededFor(...image),
+      imagePulled: async (...image) => this.#housekeeping?.pulled(...image),
+      imageNeeds: async (...image) => this.#housekeeping?.neededFor(...image),
       shareOut: () => this.#shares.tell(),
       changed: (actor) => {
         this.#shares.changed();
-        this.#care?.changed();
+        this.#housekeeping?.changed();
         this.#pods.changed(actor);
       },
       gone: (actor) => {
-        this.#care?.changed();
+        this.#housekeeping?.changed();
         void this.#pods.gone(actor);
       },
     };
@@ -222,7 +222,7 @@ export class NodeAgent {
   /** Called when the container runtime has listed the node's containers. */
   #connected(): void {
     if (this.#registration.isRegistered) this.#pods.removeOrphans();
-    this.#orders.resume();
+    this.#sync.resume();
   }
 
   #registered(desired: DesiredPods): void {
@@ -238,9 +238,9 @@ export class NodeAgent {
   #replace(desired: DesiredPods, isAnswer: boolean): void {
     const isFirst = isAnswer || !this.#registration.isRegistered;
     const unknown = () => desired.pods.filter((pod) => !this.#pods.get(pod.metadata.uid));
-    const resumed = isFirst ? this.#parts.resume?.(unknown()) : undefined;
+    const resumed = isFirst ? this.#deps.resume?.(unknown()) : undefined;
     if (resumed) this.#adoption.add(resumed.sandboxes, resumed.containers);
-    this.#orders.replace(desired, isAnswer);
+    this.#sync.replace(desired, isAnswer);
   }
 
   #configChanged(message: Parameters<NodeDownProtocol['configChanged']>[0]): void {
@@ -248,11 +248,11 @@ export class NodeAgent {
     this.#onConfig[message.kind]?.(`${message.namespace}/${message.name}`);
   }
 
-  #told(message: unknown): void {
+  #onMessage(message: unknown): void {
     if (this.#stopped) return;
     const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
     if (down.desired) this.#replace(down.desired, false);
-    if (down.changed) this.#orders.change(down.changed);
+    if (down.changed) this.#sync.change(down.changed);
     if (down.configChanged) this.#configChanged(down.configChanged);
     if (down.feed) this.feeds.told(down.feed);
   }

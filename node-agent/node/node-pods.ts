@@ -4,8 +4,8 @@
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
-import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
-import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
+import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.js';
+import { amountsOf } from '../../schemas/kinds/pod/pod-requests.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -15,19 +15,19 @@ import type { Adoption } from './adoption.js';
 import { agentLimits } from '../agent-limits.js';
 import type { ConfigCache } from './config-cache.js';
 import type { DesiredState } from './desired-state.js';
-import { LeavingPods } from './leaving-pods.js';
+import { TerminatingOrphans } from './terminating-orphans.js';
 import type { Machine } from './machine.js';
-import { PodActor } from '../pod/pod-actor.js';
-import { whyRefused } from './pod-refusals.js';
-import { podsToPreempt, without } from './preemption.js';
+import { PodWorker } from '../pod/pod-worker.js';
+import { findRejection } from './pod-admission.js';
+import { podsToPreempt, remainingShortfalls } from './preemption.js';
 import type { PodServices } from '../pod/pod-services.js';
-import { asItRan, withResourcesOf } from '../pod/resizing.js';
+import { withAllocatedResources, withResourcesOf } from '../pod/resizing.js';
 import { ResourceLedger } from './resource-ledger.js';
 import type { StateSaver } from './state-saver.js';
 import type { StatusReporter } from './status-reporter.js';
 import type { UpLink } from './up-link.js';
 
-export interface NodePodsParts {
+export interface NodePodsDependencies {
   readonly clock: Clock;
   readonly link: UpLink;
   readonly machine: Machine;
@@ -41,31 +41,31 @@ export interface NodePodsParts {
 }
 
 export class NodePods {
-  readonly #actors = new Map<string, PodActor>();
+  readonly #workers = new Map<string, PodWorker>();
   readonly #ledger = new ResourceLedger({});
-  readonly #leaving = new LeavingPods(this.#ledger);
+  readonly #orphans = new TerminatingOrphans(this.#ledger);
   /** UIDs of pods that are waiting for resources, either to start or to be resized. */
   readonly #waiting = new SparseSet<string>();
   #stopped = false;
 
-  constructor(private readonly parts: NodePodsParts) {}
+  constructor(private readonly parts: NodePodsDependencies) {}
 
   get size(): number {
-    return this.#actors.size;
+    return this.#workers.size;
   }
 
-  all(): Iterable<PodActor> {
-    return this.#actors.values();
+  all(): Iterable<PodWorker> {
+    return this.#workers.values();
   }
 
-  get(uid: string): PodActor | undefined {
-    return this.#actors.get(uid);
+  get(uid: string): PodWorker | undefined {
+    return this.#workers.get(uid);
   }
 
   /** Stops the workers and leaves containers running. */
   stop(): void {
     this.#stopped = true;
-    for (const actor of this.#actors.values()) actor.close();
+    for (const actor of this.#workers.values()) actor.close();
   }
 
   /** Updates the allocatable resources after the container runtime has reported the machine's capacity. */
@@ -75,42 +75,42 @@ export class NodePods {
 
   /** Applies new and changed pods, and removes the pods whose UIDs are in `removed`. */
   obey(pods: readonly Pod[], removed: readonly string[]): void {
-    for (const uid of removed) this.#actors.get(uid)?.remove();
+    for (const uid of removed) this.#workers.get(uid)?.remove();
     for (const pod of pods) {
-      const actor = this.#actors.get(pod.metadata.uid);
+      const actor = this.#workers.get(pod.metadata.uid);
       if (actor) {
         this.#update(actor, pod);
         this.parts.reporter.stored(actor, pod.status);
-      } else this.#begin(pod);
+      } else this.#admit(pod);
     }
-    this.#beginWaiting(); // A later pod may have adopted containers that an earlier one was waiting on as unclaimed.
+    this.#admitWaiting(); // A later pod may have adopted containers that an earlier one was waiting on as unclaimed.
   }
 
   /** Removes orphaned pods. Only pods that need an orphan's resources wait for its removal. */
   removeOrphans(): void {
-    const isWanted = (uid: string) => this.parts.desired.has(uid) || this.#actors.has(uid);
+    const isWanted = (uid: string) => this.parts.desired.has(uid) || this.#workers.has(uid);
     const end = (uid: string) => {
-      this.#leaving.end(uid);
-      this.#beginWaiting();
+      this.#orphans.end(uid);
+      this.#admitWaiting();
     };
     const removal = this.parts.adoption.removeOrphans(isWanted, {
-      begin: (uid, found) => this.#leaving.begin(uid, found),
+      begin: (uid, found) => this.#orphans.begin(uid, found),
       end,
     });
-    void removal.then(() => this.#beginWaiting()); // There may have been no orphans.
+    void removal.then(() => this.#admitWaiting()); // There may have been no orphans.
   }
 
   configChanged({ kind, namespace, name }: Parameters<NodeDownProtocol['configChanged']>[0]): void {
     this.parts.config.forget(kind, namespace, name);
     const key = `${kind}/${namespace}/${name}`;
-    for (const actor of this.#actors.values()) if (mentionedConfig(actor.pod).has(key)) actor.configChanged();
+    for (const actor of this.#workers.values()) if (referencedConfig(actor.pod).has(key)) actor.configChanged();
   }
 
   /** Called when the pod's status may have changed. */
-  changed(actor: PodActor): void {
+  changed(actor: PodWorker): void {
     if (!actor.holdsResources) {
       this.#ledger.release(actor.uid);
-      this.#beginWaiting();
+      this.#admitWaiting();
     }
     this.parts.reporter.changed(actor);
   }
@@ -119,12 +119,12 @@ export class NodePods {
    * Called when nothing of the pod is left on the node. Notifies the control plane, unless the control plane removed
    * the pod itself.
    */
-  async gone(actor: PodActor): Promise<void> {
+  async gone(actor: PodWorker): Promise<void> {
     const { clock, desired, link, reporter, saver } = this.parts;
     this.#ledger.release(actor.uid);
     reporter.forget(actor);
-    this.#actors.delete(actor.uid);
-    this.#beginWaiting();
+    this.#workers.delete(actor.uid);
+    this.#admitWaiting();
     const { namespace = '', name, uid } = actor.pod.metadata;
     // Save first. Otherwise a restarted agent would start the pod again, possibly after another pod has taken its name.
     if (desired.has(uid)) await saver.saved();
@@ -142,49 +142,49 @@ export class NodePods {
 
   #forgetConfig(): void {
     const mentioned = new Set<string>();
-    for (const actor of this.#actors.values()) for (const key of mentionedConfig(actor.pod)) mentioned.add(key);
+    for (const actor of this.#workers.values()) for (const key of referencedConfig(actor.pod)) mentioned.add(key);
     this.parts.config.keepOnly(mentioned);
   }
 
   /** Retries the pods that are waiting, after resources have been released. */
-  #beginWaiting(): void {
+  #admitWaiting(): void {
     if (this.#waiting.size === 0 || this.#stopped) return;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const uid of waiting) {
       const pod = this.parts.desired.pods.get(uid);
       if (!pod) continue;
-      if (!this.#actors.has(uid)) this.#begin(pod);
-      const actor = this.#actors.get(uid); // Undefined if the pod is still waiting.
+      if (!this.#workers.has(uid)) this.#admit(pod);
+      const actor = this.#workers.get(uid); // Undefined if the pod is still waiting.
       if (actor) this.#update(actor, pod);
     }
   }
 
   /** Applies a newer version of a running pod. A resize takes effect only if the new resources fit. */
-  #update(actor: PodActor, pod: Pod): void {
+  #update(actor: PodWorker, pod: Pod): void {
     const pendingResize = this.#ledger.resize(pod);
     if (pendingResize) this.#waiting.add(actor.uid);
     actor.update(pendingResize ? withResourcesOf(pod, actor.pod) : pod, pendingResize);
   }
 
-  #begin(wanted: Pod): void {
+  #admit(wanted: Pod): void {
     const { adoption, machine, services } = this.parts;
     const { uid } = wanted.metadata;
-    const pod = asItRan(wanted); // A pending resize is considered after all other pods have been admitted.
+    const pod = withAllocatedResources(wanted); // A pending resize is considered after all other pods have been admitted.
     const found = adoption.take(uid);
     const isOver = isTerminalPhase(pod.status?.phase);
     const isNew = !found && !isOver && !pod.metadata.deletionTimestamp;
-    const refused = isNew ? whyRefused(pod, machine) : undefined;
+    const refused = isNew ? findRejection(pod, machine) : undefined;
     const unfit = refused ?? (isNew ? this.#ledger.whyUnfit(pod) : undefined);
     const hasRun = (pod.status?.containerStatuses?.length ?? 0) > 0;
     const mustWait =
       isNew &&
       !refused &&
-      (this.#hasNamesake(pod) || this.#leaving.hasWhatIsNeededBy(pod) || this.#mustWait(hasRun, unfit !== undefined));
+      (this.#hasNamesake(pod) || this.#orphans.hasWhatIsNeededBy(pod) || this.#mustWait(hasRun, unfit !== undefined));
     if (mustWait) return this.#waiting.add(uid);
-    if (unfit && !refused && this.#makesRoomFor(pod)) return this.#waiting.add(uid);
-    const actor = new PodActor(services, pod);
-    this.#actors.set(uid, actor);
+    if (unfit && !refused && this.#preemptFor(pod)) return this.#waiting.add(uid);
+    const actor = new PodWorker(services, pod);
+    this.#workers.set(uid, actor);
     if (unfit) return actor.reject(unfit);
     if (!isOver) this.#ledger.hold(pod);
     actor.start(found);
@@ -192,13 +192,13 @@ export class NodePods {
   }
 
   /** Preempts other pods for a critical pod. Returns true while the pod must wait for them to terminate. */
-  #makesRoomFor(pod: Pod): boolean {
+  #preemptFor(pod: Pod): boolean {
     if (!isCritical(pod)) return false;
-    const holders = [...this.#actors.values()].filter(({ holdsResources }) => holdsResources);
+    const holders = [...this.#workers.values()].filter(({ holdsResources }) => holdsResources);
     const podsOf = (isEnding: boolean) => holders.filter(({ ending }) => ending === isEnding).map((one) => one.pod);
     const lacks = this.#ledger.lacksFor(pod);
-    const victims = podsToPreempt(pod, podsOf(false), without(lacks, podsOf(true)));
-    for (const { metadata } of victims ?? []) this.#actors.get(metadata.uid)!.preempt();
+    const victims = podsToPreempt(pod, podsOf(false), remainingShortfalls(lacks, podsOf(true)));
+    for (const { metadata } of victims ?? []) this.#workers.get(metadata.uid)!.preempt();
     return lacks.length > 0 && victims !== undefined;
   }
 
@@ -208,7 +208,7 @@ export class NodePods {
    * never share a disk.
    */
   #hasNamesake({ metadata: { namespace, name, uid } }: Pod): boolean {
-    return [...this.#actors.values()].some(
+    return [...this.#workers.values()].some(
       ({ pod: { metadata: other }, stopped }) =>
         !stopped && other.name === name && other.namespace === namespace && other.uid !== uid,
     );
@@ -219,11 +219,11 @@ export class NodePods {
     const { adoption, desired } = this.parts;
     if (!hasRun && adoption.hasUnclaimed) return true;
     if (!isUnfit) return false;
-    if (this.#leaving.size > 0) return true;
+    if (this.#orphans.size > 0) return true;
     // The scheduler no longer counts a force-deleted pod, so it binds others to its resources while it is still
     // terminating.
-    const isLeaving = ({ uid, pod }: PodActor) =>
+    const isLeaving = ({ uid, pod }: PodWorker) =>
       !desired.has(uid) || (hasRun && pod.metadata.deletionTimestamp !== undefined);
-    return [...this.#actors.values()].some(isLeaving);
+    return [...this.#workers.values()].some(isLeaving);
   }
 }

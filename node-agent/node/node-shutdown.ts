@@ -76,7 +76,9 @@ export class NodeShutdown {
     const { clock } = this.services;
     for (const { pods, graceSeconds } of this.#groups) {
       const late = new AbortController();
-      const ended = Promise.all(pods.map((pod) => this.#end(pod, Math.min(graceSecondsOf(pod.pod), graceSeconds))));
+      const ended = Promise.all(
+        pods.map((pod) => this.#terminate(pod, Math.min(graceSecondsOf(pod.pod), graceSeconds))),
+      );
       const limit = sleep(clock, (graceSeconds + agentLimits.graceSecondsMin) * 1_000, late.signal);
       await Promise.race([ended, limit]);
       late.abort();
@@ -84,7 +86,7 @@ export class NodeShutdown {
     }
   }
 
-  async #end(running: RunningPod, graceSeconds: number): Promise<void> {
+  async #terminate(running: RunningPod, graceSeconds: number): Promise<void> {
     const { pod, podIP } = running;
     const end = this.services.clock.monotonic() + graceSeconds * 1_000;
     const containers = new Map(running.containers);

@@ -1,6 +1,6 @@
 /** Builds a machine's Node object and status, with the kubelet's reasons and messages. Pure. */
 import { INGRESS_PROXY_CONDITION, type IngressProxyCondition } from '../../networking/proxy/node-condition.js';
-import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
+import { amountsOf } from '../../schemas/kinds/pod/pod-requests.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { quantityOfMilli } from '../../schemas/meta/quantity.js';
@@ -10,7 +10,7 @@ import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
-import { type Pressure, pressureConditions, type Said } from './pressure.js';
+import { type Pressure, pressureConditions, type ConditionTuple } from './pressure.js';
 
 export interface NodeOptions {
   readonly labels?: Readonly<Record<string, string>>;
@@ -86,7 +86,7 @@ export function allocatableOf(info: RuntimeInfo | undefined, options: NodeOption
   return allocatable;
 }
 
-export interface NodeTold {
+export interface NodeObservation {
   /** Why the node cannot run pods. Undefined while it can. */
   readonly down: string | undefined;
   readonly images: readonly { readonly names: readonly string[]; readonly sizeBytes: number }[];
@@ -103,7 +103,7 @@ const DECLARED_FEATURES = [
 export function nodeStatus(
   info: RuntimeInfo | undefined,
   options: NodeOptions,
-  { down, images, pressures = [] }: NodeTold,
+  { down, images, pressures = [] }: NodeObservation,
   before: Node['status'] | undefined,
   nowMs: number,
 ): NonNullable<Node['status']> {
@@ -157,13 +157,15 @@ function conditionsOf(
 ): Condition[] {
   const said = network?.();
   const served = edge?.();
-  const ready: Said = down
+  const ready: ConditionTuple = down
     ? ['Ready', 'False', 'KubeletNotReady', down]
     : ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'];
-  const wanted: Said[] = [
+  const wanted: ConditionTuple[] = [
     ...pressureConditions(pressures),
-    ...(said ? [[NETWORK_CONDITION, 'False', said.reason, said.message] satisfies Said] : []),
-    ...(served ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies Said] : []),
+    ...(said ? [[NETWORK_CONDITION, 'False', said.reason, said.message] satisfies ConditionTuple] : []),
+    ...(served
+      ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies ConditionTuple]
+      : []),
     ready,
   ];
   const time = formatTime(nowMs);

@@ -13,11 +13,11 @@ import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
 import type { UsageReader } from '../cgroups/usage.js';
 import type { Machine } from './machine.js';
-import type { PodActor } from '../pod/pod-actor.js';
+import type { PodWorker } from '../pod/pod-worker.js';
 import { serveStream } from '../pod/pod-streams.js';
 
 /** Diagnostic reports of a node. Each is undefined if the feature is not in use. */
-export interface HostTales {
+export interface NodeReports {
   /** How the node handles Service addresses. */
   readonly network?: ((question: NetworkQuery) => Promise<NetworkStatus | undefined>) | undefined;
   /** The status of the ingress proxy. */
@@ -32,26 +32,26 @@ export interface HostTales {
 export interface HostAccess {
   /** Loads the usage reader on first use. */
   usage(): Promise<UsageReader>;
-  readonly tells?: HostTales;
+  readonly tells?: NodeReports;
   /** Attaches a stream to a pod's pending API connection. Resolves when the connection closes. */
   joinApi?(id: string, stream: BusStream): Promise<void>;
   /** Resolves when the connection closes. Rejects if nothing listens on the port. */
   forwardPort(port: number, stream: BusStream): Promise<void>;
 }
 
-export interface NodeStreamParts {
+export interface NodeStreamsDependencies {
   readonly nodeName: string;
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly host?: HostAccess | undefined;
   readonly machine: Machine;
-  pods(): Iterable<PodActor>;
+  pods(): Iterable<PodWorker>;
 }
 
 export class NodeStreams {
   #endpoints: Promise<AgentEndpoints> | undefined;
 
-  constructor(private readonly parts: NodeStreamParts) {}
+  constructor(private readonly parts: NodeStreamsDependencies) {}
 
   /** Never rejects. An error closes the stream. */
   async serve(open: StreamOpen, stream: BusStream): Promise<void> {
@@ -103,7 +103,7 @@ export class NodeStreams {
     return serveStream(this.parts.runtime, (wanted) => this.#find(wanted), open, stream);
   }
 
-  #find({ namespace, pod }: PodStreamOpen): PodActor | undefined {
+  #find({ namespace, pod }: PodStreamOpen): PodWorker | undefined {
     for (const actor of this.parts.pods()) {
       if (actor.pod.metadata.name === pod && actor.pod.metadata.namespace === namespace) return actor;
     }

@@ -8,15 +8,15 @@ import type { PodVerdict } from '../pod/pod-status.js';
 export type Pressure = 'MemoryPressure' | 'DiskPressure' | 'PIDPressure';
 
 /** A node condition without its timestamps. */
-export type Said = readonly [type: string, status: 'True' | 'False', reason: string, message: string];
+export type ConditionTuple = readonly [type: string, status: 'True' | 'False', reason: string, message: string];
 
-interface Words {
+interface PressureTexts {
   /** The condition's reason and message, and the event's reason. */
   readonly pressed: readonly [reason: string, message: string, event: string];
   readonly free: readonly [reason: string, message: string, event: string];
 }
 
-const WORDS: Readonly<Record<Pressure, Words>> = {
+const TEXTS: Readonly<Record<Pressure, PressureTexts>> = {
   MemoryPressure: {
     pressed: ['KubeletHasInsufficientMemory', 'kubelet has insufficient memory available', 'NodeHasInsufficientMemory'],
     free: ['KubeletHasSufficientMemory', 'kubelet has sufficient memory available', 'NodeHasSufficientMemory'],
@@ -33,10 +33,10 @@ const WORDS: Readonly<Record<Pressure, Words>> = {
 
 const PRESSURES: readonly Pressure[] = ['MemoryPressure', 'DiskPressure', 'PIDPressure'];
 
-export const pressureConditions = (pressures: readonly Pressure[]): Said[] =>
+export const pressureConditions = (pressures: readonly Pressure[]): ConditionTuple[] =>
   PRESSURES.map((type) => {
     const isPressed = pressures.includes(type);
-    const [reason, message] = WORDS[type][isPressed ? 'pressed' : 'free'];
+    const [reason, message] = TEXTS[type][isPressed ? 'pressed' : 'free'];
     return [type, isPressed ? 'True' : 'False', reason, message];
   });
 
@@ -47,14 +47,14 @@ export function pressureEvents(now: Conditions, before: Conditions): string[] {
   const isPressed = (conditions: Conditions, type: Pressure) =>
     conditions?.some((condition) => condition.type === type && condition.status === 'True') ?? false;
   return PRESSURES.filter((type) => isPressed(now, type) !== isPressed(before, type)).map(
-    (type) => WORDS[type][isPressed(now, type) ? 'pressed' : 'free'][2],
+    (type) => TEXTS[type][isPressed(now, type) ? 'pressed' : 'free'][2],
   );
 }
 
 const MEMORY_TAINT = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' } as const;
 
 /** Returns why a node under pressure rejects a pod. Under memory pressure alone, only BestEffort pods are rejected. */
-export function whyNotUnder(pressures: readonly Pressure[], pod: Pod): PodVerdict | undefined {
+export function findPressureRejection(pressures: readonly Pressure[], pod: Pod): PodVerdict | undefined {
   if (pressures.length === 0 || isCritical(pod)) return undefined;
   const isMemoryAlone = pressures.every((pressure) => pressure === 'MemoryPressure');
   const isLetIn = qosClassOf(pod) !== 'BestEffort' || isTolerated(MEMORY_TAINT, pod.spec.tolerations ?? []);

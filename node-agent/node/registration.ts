@@ -8,11 +8,11 @@ import type { Node } from '../../schemas/meta/object.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
 import type { DesiredState } from './desired-state.js';
-import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { Machine } from './machine.js';
 import type { UpLink } from './up-link.js';
 
-export interface RegistrationParts {
+export interface RegistrationDependencies {
   readonly nodeName: string;
   readonly incarnation: string;
   readonly link: UpLink;
@@ -22,7 +22,7 @@ export interface RegistrationParts {
   readonly logger: Logger;
   /** Heartbeats report the agent's positions in the desired pods and in the feeds. */
   readonly desired: DesiredState;
-  readonly feeds: HeardFeeds;
+  readonly feeds: FeedSubscriptions;
   registered(desired: DesiredPods): void;
   lost(): void;
   /** Called when the control plane has accepted this status. */
@@ -42,7 +42,7 @@ export class Registration {
   readonly #backOff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
   #whenRegistered: (() => void)[] = [];
 
-  constructor(private readonly parts: RegistrationParts) {}
+  constructor(private readonly parts: RegistrationDependencies) {}
 
   get isRegistered(): boolean {
     return this.#isRegistered;
@@ -111,7 +111,7 @@ export class Registration {
     try {
       const status = await machine.status();
       const isDue = machine.isDue(status);
-      const message = { ...this.#copies(), ...(isDue ? { status } : {}) };
+      const message = { ...this.#positions(), ...(isDue ? { status } : {}) };
       const sentMs = this.parts.clock.monotonic();
       const { wantStatus, feeds } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
       this.parts.feeds.setFollowed(feeds);
@@ -126,7 +126,12 @@ export class Registration {
     }
   }
 
-  #copies(): { incarnation: string; desiredRevision: number; feeds?: Record<string, string>; refusedFeeds?: string[] } {
+  #positions(): {
+    incarnation: string;
+    desiredRevision: number;
+    feeds?: Record<string, string>;
+    refusedFeeds?: string[];
+  } {
     const { incarnation, desired, feeds } = this.parts;
     const { positions, refused } = feeds;
     return {

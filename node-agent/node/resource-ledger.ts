@@ -2,13 +2,13 @@
  * Accounts for the resources that a node's pods use and checks whether another pod fits. Like the kubelet, it repeats
  * the scheduler's check.
  */
-import { type Amounts, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
+import { type Amounts, podRequests } from '../../schemas/kinds/pod/pod-requests.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
-import { type Holding, holdingOf, portsOf } from '../pod/pod-holding.js';
+import { type PodFootprint, footprintOf, portsOf } from '../pod/pod-footprint.js';
 import type { PodVerdict } from '../pod/pod-status.js';
-import type { Lack } from './preemption.js';
+import type { Shortfall } from './preemption.js';
 
 interface Shortage {
   readonly name: string;
@@ -21,7 +21,7 @@ const textOf = ({ name, requested, used, capacity }: Shortage): string =>
   `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${capacity}`;
 
 export class ResourceLedger {
-  readonly #holdings = new Map<string, Pick<Holding, 'amounts' | 'ports'>>();
+  readonly #holdings = new Map<string, Pick<PodFootprint, 'amounts' | 'ports'>>();
   readonly #used: Record<string, number> = {};
   readonly #ports = new SparseMap<string, number>();
 
@@ -34,7 +34,7 @@ export class ResourceLedger {
   /** Returns why the pod does not fit, or undefined if it does. */
   whyUnfit(pod: Pod): PodVerdict | undefined {
     if (this.#holdings.has(pod.metadata.uid)) return undefined;
-    const [shortage] = this.#shortages({ pods: 1, ...podNeeds(pod.spec) });
+    const [shortage] = this.#shortages({ pods: 1, ...podRequests(pod.spec) });
     if (shortage) return { reason: `OutOf${shortage.name}`, message: textOf(shortage) };
     if (!portsOf(pod).some((port) => this.#taken(port))) return undefined;
     const message = "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports";
@@ -45,9 +45,9 @@ export class ResourceLedger {
    * Returns the resources that other pods would have to release for this pod. Empty if that would not help because a
    * host port is taken.
    */
-  lacksFor(pod: Pod): readonly Lack[] {
+  lacksFor(pod: Pod): readonly Shortfall[] {
     if (portsOf(pod).some((port) => this.#taken(port))) return [];
-    return this.#shortages({ pods: 1, ...podNeeds(pod.spec) }).map(({ name, requested, used, capacity }) => ({
+    return this.#shortages({ pods: 1, ...podRequests(pod.spec) }).map(({ name, requested, used, capacity }) => ({
       name,
       amount: requested + used - capacity,
     }));
@@ -60,7 +60,7 @@ export class ResourceLedger {
   resize(pod: Pod): PodVerdict | undefined {
     const held = this.#holdings.get(pod.metadata.uid);
     if (!held) return undefined;
-    const shortages = this.#shortages(podNeeds(pod.spec), held.amounts);
+    const shortages = this.#shortages(podRequests(pod.spec), held.amounts);
     const never = shortages.find(({ requested, capacity }) => requested > capacity);
     if (never) {
       const { name, requested, capacity } = never;
@@ -96,11 +96,11 @@ export class ResourceLedger {
   }
 
   hold(pod: Pod): void {
-    if (!this.#holdings.has(pod.metadata.uid)) this.holdAs(pod.metadata.uid, holdingOf(pod));
+    if (!this.#holdings.has(pod.metadata.uid)) this.holdAs(pod.metadata.uid, footprintOf(pod));
   }
 
   /** Allocates resources for a pod of which only the footprint is known. */
-  holdAs(uid: string, { amounts, ports }: Pick<Holding, 'amounts' | 'ports'>): void {
+  holdAs(uid: string, { amounts, ports }: Pick<PodFootprint, 'amounts' | 'ports'>): void {
     if (this.#holdings.has(uid)) return;
     for (const name in amounts) this.#used[name] = (this.#used[name] ?? 0) + amounts[name]!;
     for (const port of ports) this.#ports.set(port, (this.#ports.get(port) ?? 0) + 1);

@@ -10,7 +10,7 @@ import { agentLimits } from '../agent-limits.js';
 import { type Machine, RUNTIME_DOWN } from './machine.js';
 import type { NodePods } from './node-pods.js';
 
-export interface RuntimeConnectionParts {
+export interface RuntimeConnectionDependencies {
   readonly nodeName: string;
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
@@ -26,7 +26,7 @@ export class RuntimeConnection {
   #watch: { close(): void } | undefined;
   #stopped = false;
 
-  constructor(private readonly parts: RuntimeConnectionParts) {}
+  constructor(private readonly parts: RuntimeConnectionDependencies) {}
 
   watch(): void {
     const { adoption, pods, runtime } = this.parts;

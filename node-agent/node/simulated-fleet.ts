@@ -10,14 +10,14 @@ import { SimulatedTransport } from '../containers/simulated-transport.js';
 import { SimulatedVolumes } from '../volumes/simulated-volumes.js';
 import { type AgentState, MemoryAgentState } from './agent-state.js';
 import { SharedHeartbeat } from './heartbeat-schedule.js';
-import type { NodeAgentOptions } from './agent-parts.js';
-import type { OpenCare } from './late-care.js';
+import type { NodeAgentOptions } from './agent-dependencies.js';
+import type { LoadHousekeeping } from './lazy-housekeeping.js';
 import { NodeAgent } from './node-agent.js';
 import type { NodeOptions } from './node-status.js';
 
 type MachineOptions = Omit<SimulatedRuntimeOptions, 'clock' | 'random' | 'network'>;
 
-export interface SimulatedFleetParts {
+export interface SimulatedFleetDependencies {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
@@ -26,7 +26,7 @@ export interface SimulatedFleetParts {
   /** Options for all nodes. */
   readonly options?: NodeAgentOptions;
   /** Housekeeping for all nodes. Simulated nodes never run out of resources by themselves. */
-  readonly care?: OpenCare | undefined;
+  readonly care?: LoadHousekeeping | undefined;
   readonly machine?: MachineOptions;
 }
 
@@ -61,7 +61,7 @@ export class SimulatedFleet {
   /** Simulated machines get a new ID at every start. */
   readonly #machineId: string;
 
-  constructor(private readonly parts: SimulatedFleetParts) {
+  constructor(private readonly parts: SimulatedFleetDependencies) {
     this.#heartbeats = new SharedHeartbeat(parts.clock);
     this.#machineId = `simulated-${parts.clock.now()}`;
   }

@@ -11,7 +11,7 @@ const SAVE_DELAY_MS = 200;
 /** The delay for statuses, which change often and matter only after a restart. */
 const STATUS_SAVE_DELAY_MS = 5_000;
 
-export interface StateSaverParts {
+export interface StateSaverDependencies {
   readonly nodeName: string;
   readonly dataStore: AgentState;
   readonly clock: Clock;
@@ -24,7 +24,7 @@ export class StateSaver {
   #saving: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly parts: StateSaverParts,
+    private readonly parts: StateSaverDependencies,
     private readonly desired: DesiredState,
   ) {}
 

@@ -11,7 +11,7 @@ import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { PodStatus } from '../../schemas/meta/object.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
-import type { PodActor } from '../pod/pod-actor.js';
+import type { PodWorker } from '../pod/pod-worker.js';
 
 export interface StatusReporterOptions {
   readonly clock: Clock;
@@ -23,32 +23,32 @@ export interface StatusReporterOptions {
 }
 
 interface Reported {
-  readonly actor: PodActor;
+  readonly actor: PodWorker;
   readonly report: PodReport;
 }
 
 export class StatusReporter {
-  readonly #dirty = new Set<PodActor>();
-  readonly #told = new WeakMap<PodActor, PodStatus>();
+  readonly #dirty = new Set<PodWorker>();
+  readonly #acknowledged = new WeakMap<PodWorker, PodStatus>();
   /** Pods whose report was rejected and will be retried after a delay. */
-  readonly #refused = new SparseSet<PodActor>();
+  readonly #rejected = new SparseSet<PodWorker>();
   #whenQuiet: ((allTold: boolean) => void)[] = [];
   #scheduled = false;
-  #underWay = false;
+  #sending = false;
   #connected = false;
   /** A report was rejected with a retryable error. */
   #isDelayed = false;
   /** Incremented by `reportAll`. Responses to batches sent before that do not count as acknowledgments. */
-  #telling = 0;
+  #round = 0;
 
   constructor(private readonly options: StatusReporterOptions) {}
 
-  changed(actor: PodActor): void {
+  changed(actor: PodWorker): void {
     this.#dirty.add(actor);
     this.#schedule();
   }
 
-  forget(actor: PodActor): void {
+  forget(actor: PodWorker): void {
     this.#dirty.delete(actor);
   }
 
@@ -56,10 +56,10 @@ export class StatusReporter {
    * Compares with the status that the control plane has stored. If something else changed the pod's readiness, because
    * its node was considered lost, the actual status is reported again.
    */
-  stored(actor: PodActor, status: PodStatus | undefined): void {
-    const told = this.#told.get(actor);
+  stored(actor: PodWorker, status: PodStatus | undefined): void {
+    const told = this.#acknowledged.get(actor);
     if (told === undefined || readinessOf(told) === readinessOf(status)) return;
-    this.#told.delete(actor);
+    this.#acknowledged.delete(actor);
     this.changed(actor);
   }
 
@@ -77,13 +77,13 @@ export class StatusReporter {
    * Reports all pods again, after the store may have lost its latest commits. Resolves to false if the connection was
    * lost or the control plane could not accept the reports.
    */
-  reportAll(actors: Iterable<PodActor>): Promise<boolean> {
+  reportAll(actors: Iterable<PodWorker>): Promise<boolean> {
     for (const actor of actors) {
-      this.#told.delete(actor);
+      this.#acknowledged.delete(actor);
       this.#dirty.add(actor);
     }
     this.#isDelayed = false;
-    this.#telling++;
+    this.#round++;
     if (this.#dirty.size === 0) return Promise.resolve(true);
     const quiet = new Promise<boolean>((resolve) => this.#whenQuiet.push(resolve));
     this.#schedule();
@@ -91,16 +91,16 @@ export class StatusReporter {
   }
 
   #settleQuiet(): void {
-    if (this.#connected && (this.#dirty.size > 0 || this.#underWay)) return;
+    if (this.#connected && (this.#dirty.size > 0 || this.#sending)) return;
     for (const resolve of this.#whenQuiet.splice(0)) resolve(this.#connected && !this.#isDelayed);
   }
 
   #schedule(): void {
-    if (this.#scheduled || this.#underWay || !this.#connected || this.#dirty.size === 0) return;
+    if (this.#scheduled || this.#sending || !this.#connected || this.#dirty.size === 0) return;
     this.#scheduled = true;
     this.options.turn.afterThisTurn(() => {
       this.#scheduled = false;
-      if (!this.#underWay && this.#connected) void this.#send();
+      if (!this.#sending && this.#connected) void this.#send();
     });
   }
 
@@ -111,7 +111,7 @@ export class StatusReporter {
       this.#dirty.delete(actor);
       if (!actor.reportable) continue;
       const status = actor.status();
-      if (deepEqual(this.#told.get(actor), status)) {
+      if (deepEqual(this.#acknowledged.get(actor), status)) {
         actor.reported(status);
         continue;
       }
@@ -124,17 +124,17 @@ export class StatusReporter {
   async #send(): Promise<void> {
     const batch = this.#collect();
     if (batch.length === 0) return this.#settleQuiet();
-    this.#underWay = true;
-    const telling = this.#telling;
+    this.#sending = true;
+    const telling = this.#round;
     try {
       const { outcomes } = await this.options.report({ reports: batch.map(({ report }) => report) });
-      if (telling === this.#telling) for (const [index, sent] of batch.entries()) this.#settle(sent, outcomes[index]);
+      if (telling === this.#round) for (const [index, sent] of batch.entries()) this.#settle(sent, outcomes[index]);
     } catch (error) {
       for (const { actor } of batch) this.#dirty.add(actor);
       this.#connected = false;
       this.options.onLost(error as Error);
     } finally {
-      this.#underWay = false;
+      this.#sending = false;
       this.#schedule();
       this.#settleQuiet();
     }
@@ -148,15 +148,15 @@ export class StatusReporter {
         { pod: actor.key, code, reason, message },
         'the control plane rejected a pod status; will retry',
       );
-      if (this.#refused.has(actor)) return;
-      this.#refused.add(actor);
+      if (this.#rejected.has(actor)) return;
+      this.#rejected.add(actor);
       this.options.clock.after(agentLimits.reconnectMaxMs, () => {
-        this.#refused.delete(actor);
+        this.#rejected.delete(actor);
         if (actor.reportable) this.changed(actor);
       });
       return;
     }
-    this.#told.set(actor, report.status);
+    this.#acknowledged.set(actor, report.status);
     actor.reported(report.status);
   }
 }

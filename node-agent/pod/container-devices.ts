@@ -1,7 +1,7 @@
 /** Resolves a container's `volumeDevices` to block devices on the host. Pure. */
 import type { Device } from '../containers/container-runtime.js';
 import { isReadOnlyClaim } from './container-mounts.js';
-import type { StartOrder } from './container-starter.js';
+import type { StartRequest } from './container-starter.js';
 import { ContainerConfigError } from './environment.js';
 
 /** Throws ContainerConfigError. */
@@ -9,7 +9,7 @@ export function devicesOf({
   pod,
   container,
   volumePaths,
-}: Pick<StartOrder, 'pod' | 'container' | 'volumePaths'>): Device[] {
+}: Pick<StartRequest, 'pod' | 'container' | 'volumePaths'>): Device[] {
   return (container.volumeDevices ?? []).map(({ name, devicePath }) => {
     const hostPath = volumePaths.get(name);
     const volume = pod.spec.volumes?.find((one) => one.name === name);

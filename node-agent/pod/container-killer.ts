@@ -11,7 +11,7 @@ import { type HookServices, runHook } from './hooks.js';
 import { containerNamed } from './pod-facts.js';
 import type { PodServices } from './pod-services.js';
 
-export interface KillOrder {
+export interface KillRequest {
   readonly state: ContainerState;
   /** The message of the Killing event. */
   readonly message: string;
@@ -22,8 +22,8 @@ export interface KillOrder {
 
 export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger' | 'isCountedOn'>;
 
-interface Killing {
-  readonly order: KillOrder;
+interface PendingKill {
+  readonly order: KillRequest;
   readonly hook: AbortController;
   /** Resolves when the preStop hook has finished, successfully or not. */
   readonly hookEnded: Promise<void>;
@@ -33,7 +33,7 @@ interface Killing {
 }
 
 export class ContainerKiller {
-  readonly #underWay = new SparseMap<string, Killing>();
+  readonly #pending = new SparseMap<string, PendingKill>();
 
   constructor(private readonly services: KillerServices) {}
 
@@ -41,23 +41,23 @@ export class ContainerKiller {
    * Starts the preStop hook of a container that will be killed later, so that all hooks of a pod start together.
    * Idempotent.
    */
-  prepare(pod: Pod, order: KillOrder): void {
-    if (!this.#underWay.has(order.state.id)) this.#begin(pod, order);
+  prepare(pod: Pod, order: KillRequest): void {
+    if (!this.#pending.has(order.state.id)) this.#begin(pod, order);
   }
 
   /** Resolves when the container has exited. Rejects with RuntimeError. */
-  async kill(pod: Pod, order: KillOrder): Promise<void> {
+  async kill(pod: Pod, order: KillRequest): Promise<void> {
     const { id } = order.state;
-    const killing = this.#underWay.get(id) ?? this.#begin(pod, order);
+    const killing = this.#pending.get(id) ?? this.#begin(pod, order);
     killing.isItsTurn = true;
     try {
       const askedMs = this.services.clock.monotonic();
       await killing.hookEnded;
-      while (this.#awaitsClients(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.clientsLookMs);
+      while (this.#shouldWaitForDrain(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.clientsLookMs);
       // Grant the minimum grace even past the deadline: a sidecar that is stopped last may still need to flush.
       await this.services.runtime.stopContainer(id, this.#secondsLeft(order, agentLimits.graceSecondsMin));
     } finally {
-      this.#underWay.delete(id);
+      this.#pending.delete(id);
     }
   }
 
@@ -65,25 +65,25 @@ export class ContainerKiller {
    * Whether to delay SIGTERM. An agent may learn of a deletion before its ingress proxy and other nodes do, and they
    * would then send clients to a stopped pod. Host-network pods are exempt because they share their IP address.
    */
-  #awaitsClients({ metadata, spec }: Pod, order: KillOrder, askedMs: number): boolean {
+  #shouldWaitForDrain({ metadata, spec }: Pod, order: KillRequest, askedMs: number): boolean {
     const { clock, isCountedOn } = this.services;
     if (!isCountedOn || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
     const waitMaxMs = Math.min(agentLimits.clientsWaitMaxMs, (order.deadlineMs() - askedMs) / 2);
     return clock.monotonic() - askedMs < waitMaxMs && isCountedOn(order.podIP);
   }
 
-  #begin(pod: Pod, order: KillOrder): Killing {
+  #begin(pod: Pod, order: KillRequest): PendingKill {
     this.services.event(pod, 'Normal', 'Killing', order.message, order.state.name);
     const hook = new AbortController();
     const hookEnded = this.#preStop(pod, order, hook.signal).then(() => void (killing.isInHook = false));
-    const killing: Killing = { order, hook, hookEnded, isInHook: true, isItsTurn: false };
-    this.#underWay.set(order.state.id, killing);
+    const killing: PendingKill = { order, hook, hookEnded, isInHook: true, isItsTurn: false };
+    this.#pending.set(order.state.id, killing);
     return killing;
   }
 
   /** Applies a shortened grace period to the containers that are being stopped. */
   hurry(): void {
-    for (const { order, hook, isInHook, isItsTurn } of this.#underWay.values()) {
+    for (const { order, hook, isInHook, isItsTurn } of this.#pending.values()) {
       const left = this.#secondsLeft(order, 0);
       if (left <= agentLimits.graceSecondsMin) hook.abort(new Error('the grace period was shortened'));
       // SIGTERM follows the hook, with the time left then.
@@ -93,12 +93,12 @@ export class ContainerKiller {
     }
   }
 
-  #secondsLeft(order: KillOrder, min: number): number {
+  #secondsLeft(order: KillRequest, min: number): number {
     const left = Math.ceil((order.deadlineMs() - this.services.clock.monotonic()) / 1_000);
     return Math.max(left, min, 0);
   }
 
-  async #preStop(pod: Pod, order: KillOrder, signal: AbortSignal): Promise<void> {
+  async #preStop(pod: Pod, order: KillRequest, signal: AbortSignal): Promise<void> {
     const container = containerNamed(pod, order.state.name);
     const handler = container?.lifecycle?.preStop;
     if (!container || !handler) return;

@@ -5,7 +5,7 @@ import type { Mount } from '../containers/container-runtime.js';
 import { etcHosts } from '../network/etc-hosts.js';
 import { dnsOf, resolvConf } from '../network/resolv-conf.js';
 import { hasContent } from '../volumes/volume-content.js';
-import type { StartOrder } from './container-starter.js';
+import type { StartRequest } from './container-starter.js';
 import { ContainerConfigError } from './environment.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { nameAndDomainOf } from './pod-hostname.js';
@@ -30,9 +30,9 @@ function isReadOnly({ spec }: Pod, name: string): boolean {
 /**
  * Returns the volume mounts and the mounts of the pod's generated files. Throws ContainerConfigError or VolumeError.
  */
-export async function mountsOf(
+export async function buildMounts(
   services: PodServices,
-  order: StartOrder,
+  order: StartRequest,
   environment: ReadonlyMap<string, string>,
 ): Promise<Mount[]> {
   const { pod, container, attempt, volumePaths } = order;
@@ -46,7 +46,7 @@ export async function mountsOf(
       hostPath: subPath ? await services.volumes.subPath(pod, mount.name, subPath) : path,
       containerPath: mount.mountPath.startsWith('/') ? mount.mountPath : posix.resolve('/', mount.mountPath),
       readOnly: mount.readOnly || isReadOnly(pod, mount.name),
-      ...(recursionOf(mount, services.machine.hasRecursiveReadOnly) ? { recursiveReadOnly: true } : {}),
+      ...(isRecursiveReadOnly(mount, services.machine.hasRecursiveReadOnly) ? { recursiveReadOnly: true } : {}),
       ...(mount.mountPropagation ? { propagation: mount.mountPropagation as Mount['propagation'] } : {}),
     });
   }
@@ -61,7 +61,7 @@ export async function mountsOf(
     );
     mounts.push({ hostPath, containerPath: message, readOnly: false });
   }
-  for (const [containerPath, hostPath] of await networkFiles(services, order)) {
+  for (const [containerPath, hostPath] of await writeNetworkFiles(services, order)) {
     if (!taken.has(containerPath)) mounts.push({ hostPath, containerPath, readOnly: false });
   }
   return mounts;
@@ -70,7 +70,7 @@ export async function mountsOf(
 /**
  * Whether submounts are read-only too. Throws ContainerConfigError if that is required but the runtime cannot do it.
  */
-function recursionOf({ name, recursiveReadOnly: wanted = 'Disabled' }: VolumeMount, can: boolean): boolean {
+function isRecursiveReadOnly({ name, recursiveReadOnly: wanted = 'Disabled' }: VolumeMount, can: boolean): boolean {
   if (can || wanted !== 'Enabled') return can && wanted !== 'Disabled';
   const why = 'requested recursive read-only mode, but it is not supported by the runtime';
   throw new ContainerConfigError(`failed to resolve recursive read-only mode: volume "${name}" ${why}`);
@@ -100,7 +100,7 @@ function expandSubPath(text: string, environment: ReadonlyMap<string, string>): 
  * Writes the pod's /etc/hosts and /etc/resolv.conf. A host-network pod gets the host's entries plus its own
  * `hostAliases`.
  */
-async function networkFiles(services: PodServices, { pod, sandbox }: StartOrder): Promise<[string, string][]> {
+async function writeNetworkFiles(services: PodServices, { pod, sandbox }: StartRequest): Promise<[string, string][]> {
   const { volumes } = services;
   const { uid } = pod.metadata;
   const files: [string, string][] = [];

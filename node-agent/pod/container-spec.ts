@@ -14,14 +14,14 @@ import { ContainerConfigError } from './environment.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { oomScoreOf } from './oom-score.js';
 import type { ContainerKind } from './pod-facts.js';
-import { holdingText } from './pod-holding.js';
+import { serializeFootprint } from './pod-footprint.js';
 import { resourcesText } from './resizing.js';
 import { runtimeLabels } from './runtime-labels.js';
 import { sysctlName } from './sysctl-name.js';
 
 const CPU_PERIOD_MICROS = 100_000;
 
-export interface ContainerParts {
+export interface ContainerInputs {
   readonly kind: ContainerKind;
   readonly attempt: number;
   readonly round: number;
@@ -39,7 +39,7 @@ export interface ContainerParts {
 }
 
 /** Throws ContainerConfigError if the security context forbids the image's user. */
-export function containerSpec(pod: Pod, container: Container, parts: ContainerParts): ContainerSpec {
+export function containerSpec(pod: Pod, container: Container, parts: ContainerInputs): ContainerSpec {
   const lookUp = (name: string) => parts.environment.get(name);
   const expanded = (texts: readonly string[] | undefined) => texts?.map((text) => expand(text, lookUp));
   const command = expanded(container.command);
@@ -96,7 +96,7 @@ export function resourcesOf(pod: Pod, container: Container, nodeMemoryBytes: num
 function securityOf(
   pod: Pod,
   container: Container,
-  { image, seccompDefault }: ContainerParts,
+  { image, seccompDefault }: ContainerInputs,
 ): ContainerSpec['security'] {
   const own = container.securityContext;
   const shared = pod.spec.securityContext;
@@ -206,6 +206,6 @@ export function sandboxSpec(
           })),
     sysctls: Object.fromEntries(sysctls.map(({ name, value }) => [sysctlName(name), value])),
     runtimeHandler,
-    labels: { [runtimeLabels.holding]: holdingText(pod) },
+    labels: { [runtimeLabels.holding]: serializeFootprint(pod) },
   };
 }

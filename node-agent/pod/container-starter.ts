@@ -7,21 +7,21 @@ import { withSimulatedSecrets } from '../containers/simulated-secrets.js';
 import { VolumeError } from '../volumes/pod-volumes.js';
 import { agentLimits } from '../agent-limits.js';
 import { devicesOf } from './container-devices.js';
-import { mountsOf } from './container-mounts.js';
+import { buildMounts } from './container-mounts.js';
 import { containerSpec } from './container-spec.js';
 import { qosOf } from './oom-score.js';
 import { linkVariables } from './service-variables.js';
 import { ContainerConfigError, environmentOf } from './environment.js';
-import { grantedDevices } from './granted-devices.js';
+import { allocateDevices } from './granted-devices.js';
 import { ensureImage } from './image-puller.js';
-import { placeImageVolumes } from './image-volumes.js';
+import { prepareImageVolumes } from './image-volumes.js';
 import { fieldOf, resourceFieldOf } from './pod-fields.js';
 import { type ContainerKind, isSidecar } from './pod-facts.js';
 import type { PodServices } from './pod-services.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 
-export interface StartOrder {
+export interface StartRequest {
   readonly pod: Pod;
   readonly container: Container;
   readonly kind: ContainerKind;
@@ -40,15 +40,15 @@ export interface StartOrder {
  * Creates the container without starting it and returns its ID, or undefined if it is no longer wanted. Throws
  * StartError or RuntimeError `unavailable`.
  */
-export async function createContainer(services: PodServices, order: StartOrder): Promise<string | undefined> {
+export async function createContainer(services: PodServices, order: StartRequest): Promise<string | undefined> {
   const { pod, container, kind, attempt, sandbox } = order;
   const image = await ensureImage(services, pod, container, order.backOff);
-  await placeImageVolumes(services, order);
+  await prepareImageVolumes(services, order);
   if (!order.wanted()) return undefined;
   try {
     const environment = await environmentFor(services, order);
-    const mounts = await mountsOf(services, order, environment);
-    const granted = await grantedDevices(services, order);
+    const mounts = await buildMounts(services, order, environment);
+    const granted = await allocateDevices(services, order);
     const spec = containerSpec(pod, container, {
       kind,
       attempt,
@@ -74,7 +74,7 @@ export async function createContainer(services: PodServices, order: StartOrder):
 }
 
 /** Throws StartError `RunContainerError`, RuntimeError `unavailable`. */
-export async function startContainer(services: PodServices, order: StartOrder, id: string): Promise<void> {
+export async function startContainer(services: PodServices, order: StartRequest, id: string): Promise<void> {
   try {
     await services.runtime.startContainer(id);
   } catch (error) {
@@ -93,7 +93,7 @@ function asStartError(error: unknown, otherwise: string): Error {
 
 async function environmentFor(
   services: PodServices,
-  { pod, container, sandbox }: StartOrder,
+  { pod, container, sandbox }: StartRequest,
 ): Promise<Map<string, string>> {
   const namespace = pod.metadata.namespace ?? '';
   const { hostIPs, allocatable } = services.machine;

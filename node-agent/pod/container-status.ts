@@ -3,12 +3,12 @@ import type { Container, ContainerStatus, Pod } from '../../schemas/meta/object.
 import { formatTime } from '../../schemas/meta/time.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { type ContainerKind, isSidecar, restartsAfter } from './pod-facts.js';
-import { comesAgain, currentOf, LOST, type ObservedContainer, type PodObservation } from './pod-observation.js';
+import { willRestart, currentOf, LOST, type ObservedContainer, type PodObservation } from './pod-observation.js';
 import { resizingOf } from './resizing.js';
 import { isOfEarlierRound, roundOf } from './restart-rounds.js';
 import { runtimeLabels } from './runtime-labels.js';
 
-const BEGINS_ANEW = {
+const RESTARTING_ALL = {
   reason: 'RestartingAllContainers',
   message: 'The container is removed because RestartAllContainers in place',
 };
@@ -32,11 +32,11 @@ export function containerStatus(
   const observed = seen.containers.get(container.name);
   const live = seen.sandbox ? currentOf(pod, seen, container.name) : observed?.current;
   const beginsAnew = isOfEarlierRound(observed, roundOf(pod, seen));
-  const waiting = seen.waiting.get(container.name) ?? (beginsAnew ? BEGINS_ANEW : undefined);
+  const waiting = seen.waiting.get(container.name) ?? (beginsAnew ? RESTARTING_ALL : undefined);
   const state: State =
-    !beginsAnew && staysEnded(pod, container, kind, seen, observed)
+    !beginsAnew && staysTerminated(pod, container, kind, seen, observed)
       ? { terminated: terminatedOf(observed.current, observed.terminationMessage, context) }
-      : isCalledBack(pod, container, kind, seen, live) && !context.ended
+      : isRestartingAfterKill(pod, container, kind, seen, live) && !context.ended
         ? { waiting: waiting ?? { reason: 'ContainerCreating' } }
         : stateOf(pod, observed, live, waiting, context);
   const running = state.running !== undefined;
@@ -77,20 +77,20 @@ function isReady(
  * Whether the container has exited and will not restart. It then stays terminated even if its sandbox has been lost
  * since. Init containers are excluded, because they run again in a new sandbox.
  */
-const staysEnded = (
+const staysTerminated = (
   pod: Pod,
   container: Container,
   kind: ContainerKind,
   seen: PodObservation,
   observed: ObservedContainer | undefined,
 ): observed is ObservedContainer =>
-  kind !== 'init' && observed?.current.state === 'exited' && !comesAgain(pod, seen, container, kind, observed.current);
+  kind !== 'init' && observed?.current.state === 'exited' && !willRestart(pod, seen, container, kind, observed.current);
 
 /**
  * Whether the container restarts only because the agent killed it, although its restart policy would not restart it. It
  * must be reported as waiting: the API rejects a transition out of such a terminated state.
  */
-const isCalledBack = (
+const isRestartingAfterKill = (
   pod: Pod,
   container: Container,
   kind: ContainerKind,
@@ -99,7 +99,7 @@ const isCalledBack = (
 ) =>
   live?.state === 'exited' &&
   !restartsAfter(pod, container, kind, live.exitCode ?? 1) &&
-  comesAgain(pod, seen, container, kind, live);
+  willRestart(pod, seen, container, kind, live);
 
 function stateOf(
   pod: Pod,

@@ -24,7 +24,7 @@ export class CurrentStatus {
   readonly startedAtMs: number;
   #newest: PodStatus | undefined;
   /** The final status of a pod that had terminated before this agent received it. It never changes. */
-  #ended: PodStatus | undefined;
+  #final: PodStatus | undefined;
 
   constructor(
     private readonly services: PodServices,
@@ -43,12 +43,12 @@ export class CurrentStatus {
 
   /** Records that the pod was already terminal when the agent received it. */
   beganEnded(status: PodStatus): void {
-    this.#newest = this.#ended = status;
+    this.#newest = this.#final = status;
   }
 
   /** Records that the API reports the pod as terminal. Containers left by an earlier agent must be stopped. */
   hasEnded(status: PodStatus): void {
-    this.#ended = status;
+    this.#final = status;
     this.verdict = { reason: status.reason ?? '', message: status.message ?? '' };
   }
 
@@ -56,7 +56,7 @@ export class CurrentStatus {
   get(): PodStatus {
     const { clock, machine } = this.services;
     const { pod, ending, hasFinished, stopped } = this.host;
-    if (this.#ended) return this.#ended;
+    if (this.#final) return this.#final;
     if (this.rejection) return (this.#newest ??= rejectedStatus(pod, this.rejection, clock.now()));
     this.#newest = podStatus(pod, this.record, this.#newest ?? pod.status, {
       runtimeName: machine.runtimeName,

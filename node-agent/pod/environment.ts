@@ -5,7 +5,7 @@
 import type { ConfigMap, Container, Pod, Secret } from '../../schemas/meta/object.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { type ApiService, apiVariables } from './service-variables.js';
-import { variableIn } from './variable-file.js';
+import { readEnvFileVariable } from './env-file.js';
 
 /** Supplies the values that are not literal in the container's spec. */
 export interface EnvironmentSources {
@@ -36,7 +36,7 @@ export async function environmentOf(
   const variables = new Map<string, string>();
   for (const source of container.envFrom ?? []) {
     const prefix = source.prefix ?? '';
-    for (const [key, value] of await bulkOf(source, sources)) variables.set(prefix + key, value);
+    for (const [key, value] of await readEnvFrom(source, sources)) variables.set(prefix + key, value);
   }
   const services = new Map([...(sources.links ?? []), ...apiVariables(sources.apiService)]);
   for (const variable of container.env ?? []) {
@@ -50,7 +50,7 @@ export async function environmentOf(
 type EnvFrom = NonNullable<Container['envFrom']>[number];
 type EnvVar = NonNullable<Container['env']>[number];
 
-async function bulkOf(source: EnvFrom, sources: EnvironmentSources): Promise<Iterable<[string, string]>> {
+async function readEnvFrom(source: EnvFrom, sources: EnvironmentSources): Promise<Iterable<[string, string]>> {
   if (source.configMapRef) {
     const { name = '', optional } = source.configMapRef;
     const map = await sources.configMap(name);
@@ -76,8 +76,9 @@ async function valueOf(
 ): Promise<string | undefined> {
   const from = variable.valueFrom;
   if (!from) return expand(variable.value ?? '', lookUp);
-  if (from.fieldRef) return told(() => sources.fieldRef(from.fieldRef!.fieldPath));
-  if (from.resourceFieldRef) return told(() => sources.resourceFieldRef(from.resourceFieldRef as { resource: string }));
+  if (from.fieldRef) return withConfigError(() => sources.fieldRef(from.fieldRef!.fieldPath));
+  if (from.resourceFieldRef)
+    return withConfigError(() => sources.resourceFieldRef(from.resourceFieldRef as { resource: string }));
   if (from.configMapKeyRef) {
     const { name = '', key, optional } = from.configMapKeyRef;
     const map = await sources.configMap(name);
@@ -110,7 +111,7 @@ async function valueInFile(
 ): Promise<string | undefined> {
   const text = sources.file(volumeName, path);
   const value = await text
-    .then((found) => variableIn(found, key))
+    .then((found) => readEnvFileVariable(found, key))
     .catch(({ message }: Error) => {
       throw new ContainerConfigError(`couldn't parse env file: ${message}`);
     });
@@ -127,7 +128,7 @@ function fail(error: Error): never {
   throw error;
 }
 
-function told(value: () => string): string {
+function withConfigError(value: () => string): string {
   try {
     return value();
   } catch (error) {

@@ -2,7 +2,7 @@
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import type { Device, Mount } from '../containers/container-runtime.js';
-import type { StartOrder } from './container-starter.js';
+import type { StartRequest } from './container-starter.js';
 import { isSidecar } from './pod-facts.js';
 import type { PodServices } from './pod-services.js';
 
@@ -16,9 +16,9 @@ export interface GrantedDevices {
 const NONE: GrantedDevices = { env: [], mounts: [], devices: [], cdi: [] };
 
 /** Throws DeviceError and GrpcError. */
-export async function grantedDevices(
+export async function allocateDevices(
   { devices }: PodServices,
-  { pod, container, kind }: Pick<StartOrder, 'pod' | 'container' | 'kind'>,
+  { pod, container, kind }: Pick<StartRequest, 'pod' | 'container' | 'kind'>,
 ): Promise<GrantedDevices> {
   const extended = Object.entries(container.resources?.limits ?? {}).filter(([name]) => isExtendedResource(name));
   const plugins = extended.length > 0 ? devices?.() : undefined;

@@ -29,7 +29,7 @@ export async function runHook(
   timeoutMs = HOOK_MS_MAX,
   signal?: AbortSignal,
 ): Promise<void> {
-  const work = hook(services, handler, target, timeoutMs, signal);
+  const work = runHandler(services, handler, target, timeoutMs, signal);
   if (!signal) return work;
   work.catch(() => undefined); // The hook may fail after the caller has stopped waiting.
   const ended = new Promise<never>((_, reject) => {
@@ -56,7 +56,7 @@ export function hookFailure(
 }
 
 /** Any HTTP response counts as success. An HTTPS hook that gets a plain HTTP response is retried once without TLS. */
-async function askHook(
+async function runHttpHook(
   { transport }: HookServices,
   request: HttpProbeRequest,
   warn: HookTarget['warn'],
@@ -72,7 +72,7 @@ async function askHook(
   }
 }
 
-async function hook(
+async function runHandler(
   services: HookServices,
   handler: Handler,
   { container, id, podIP, warn }: HookTarget,
@@ -86,7 +86,7 @@ async function hook(
       throw new Error(`command '${command.join(' ')}' exited with ${exitCode}: , message: ${JSON.stringify(output)}`);
   } else if (handler.httpGet) {
     const request = httpRequest(handler.httpGet, container, podIP, timeoutMs, 'lifecycle');
-    await askHook(services, request, warn);
+    await runHttpHook(services, request, warn);
   } else if (handler.sleep) {
     await sleep(services.clock, Math.min(handler.sleep.seconds * 1_000, timeoutMs), signal);
   }

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { pullPolicyOf } from '../../schemas/kinds/pod/pod-image-pull-policy.js';
 import type { Container, Pod, Secret } from '../../schemas/meta/object.js';
 import { type ImageInfo, type RegistryAuth, RuntimeError } from '../containers/container-runtime.js';
-import { whyNoReference } from '../containers/image-reference.js';
+import { validateImageReference } from '../containers/image-reference.js';
 import { agentLimits } from '../agent-limits.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
 import type { PodServices } from './pod-services.js';
@@ -15,7 +15,7 @@ import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 
 /** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
-const TOLD_AS_ERROR_MS = 2_000;
+const ERR_IMAGE_PULL_MS = 2_000;
 
 /**
  * Throws StartError (InvalidImageName, ErrImagePull, ImagePullBackOff, ErrImageNeverPull), RuntimeError `unavailable`.
@@ -30,7 +30,7 @@ export async function ensureImage(
   const policy = container.imagePullPolicy ?? pullPolicyOf(reference);
   const event = (type: 'Normal' | 'Warning', reason: string, message: string) =>
     services.event(pod, type, reason, message, container.name);
-  const wrong = whyNoReference(reference);
+  const wrong = validateImageReference(reference);
   if (wrong !== undefined) {
     const quoted = JSON.stringify(reference);
     const message = `Failed to apply default image tag ${quoted}: couldn't parse image name ${quoted}: ${wrong}`;
@@ -53,7 +53,7 @@ export async function ensureImage(
   }
   const key = `image ${reference}`;
   waitForBackOff(services, key, reference, backOff, event);
-  const hint = present && policy === 'Always' ? PRESENT : '';
+  const hint = present && policy === 'Always' ? LOCAL_IMAGE_HINT : '';
   const { image, by } = await pull(services, pod, container, key, backOff, event, hint);
   await services.imagePulled(reference, image.id, !present, by);
   return image;
@@ -75,9 +75,9 @@ const hashOf = (auth: RegistryAuth): string => createHash('sha256').update(JSON.
  * A hint for users who built an image locally with the tag `latest` or no tag, for which the pull policy defaults to
  * Always.
  */
-const PRESENT = ' (an image with this name exists on the node: set imagePullPolicy to IfNotPresent to use it)';
+const LOCAL_IMAGE_HINT = ' (an image with this name exists on the node: set imagePullPolicy to IfNotPresent to use it)';
 
-type Tell = (type: 'Normal' | 'Warning', reason: string, message: string) => void;
+type RecordEvent = (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 
 /** The last pull error per pod and image, for the backoff message. */
 const lastErrors = new WeakMap<RestartBackOff, Map<string, string>>();
@@ -87,7 +87,7 @@ function waitForBackOff(
   key: string,
   reference: string,
   backOff: RestartBackOff,
-  event: Tell,
+  event: RecordEvent,
 ): void {
   const nowMs = services.clock.monotonic();
   const wait = backOff.waitSinceUpdate(key, nowMs);
@@ -104,7 +104,7 @@ async function pull(
   container: Container,
   key: string,
   backOff: RestartBackOff,
-  event: Tell,
+  event: RecordEvent,
   hint: string,
 ): Promise<Pulled> {
   const reference = container.image ?? '';
@@ -129,7 +129,7 @@ async function pull(
     backOff.next(key, nowMs, nowMs);
     const errors = lastErrors.get(backOff) ?? new Map<string, string>();
     lastErrors.set(backOff, errors.set(key, message));
-    throw new StartError('ErrImagePull', message, TOLD_AS_ERROR_MS);
+    throw new StartError('ErrImagePull', message, ERR_IMAGE_PULL_MS);
   }
 }
 

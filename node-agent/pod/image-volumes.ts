@@ -2,12 +2,15 @@
  * Prepares image volumes. They are pulled like the image of the container that mounts them and fail with the same
  * reasons.
  */
-import type { StartOrder } from './container-starter.js';
+import type { StartRequest } from './container-starter.js';
 import { ensureImage } from './image-puller.js';
 import type { PodServices } from './pod-services.js';
 
 /** Throws what `ensureImage` throws, RuntimeError and VolumeError. */
-export async function placeImageVolumes(services: PodServices, { pod, container, backOff }: StartOrder): Promise<void> {
+export async function prepareImageVolumes(
+  services: PodServices,
+  { pod, container, backOff }: StartRequest,
+): Promise<void> {
   for (const { name } of container.volumeMounts ?? []) {
     const image = pod.spec.volumes?.find((volume) => volume.name === name)?.image;
     if (!image?.reference) continue;

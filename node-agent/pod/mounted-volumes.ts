@@ -7,7 +7,7 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { mayHaveDriver, usedVolumes } from '../volumes/used-volumes.js';
 import { hasContent } from '../volumes/volume-content.js';
 import { agentLimits } from '../agent-limits.js';
-import type { Chores } from './chores.js';
+import type { PodTasks } from './pod-tasks.js';
 import type { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
 import { volumeSources } from './volume-sources.js';
@@ -25,7 +25,7 @@ export class MountedVolumes {
       readonly stopped: boolean;
     },
     private readonly record: PodRecord,
-    private readonly chores: Chores,
+    private readonly chores: PodTasks,
   ) {}
 
   async prepare(): Promise<void> {

@@ -3,7 +3,7 @@
  * Pure.
  */
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
-import { podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
+import { podRequests } from '../../schemas/kinds/pod/pod-requests.js';
 import { type QosClass, qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
@@ -23,7 +23,7 @@ function shareOf({ spec }: Pod): number {
   if (total === 0) return 0;
   const { resources: _resources, overhead: _overhead, ...containersAlone } = spec;
   const count = spec.containers.length + (spec.initContainers?.length ?? 0);
-  return Math.trunc((total - (podNeeds(containersAlone)['memory'] ?? 0)) / count);
+  return Math.trunc((total - (podRequests(containersAlone)['memory'] ?? 0)) / count);
 }
 
 /** Returns a container's oom_score_adj. A sidecar is never killed before the containers that it serves. */

@@ -7,7 +7,7 @@ type Draft = { type: string; status: 'True' | 'False'; reason?: string; message?
 type Statuses = ReadonlyMap<string, ContainerStatus>;
 
 /** The inputs to conditions other than container statuses. */
-export interface ToldOfPod {
+export interface ConditionInputs {
   readonly sandboxReady: boolean;
   /** Transient conditions that currently hold, by type, with their reasons. */
   readonly passing: Readonly<Record<string, Pick<Draft, 'reason' | 'message'> | undefined | false>>;
@@ -23,7 +23,7 @@ export function conditionsOf(
   pod: Pod,
   phase: Phase,
   statuses: Statuses,
-  { sandboxReady, passing, restartingAll }: ToldOfPod,
+  { sandboxReady, passing, restartingAll }: ConditionInputs,
   before: readonly Condition[],
   time: string,
 ): Condition[] {

@@ -4,15 +4,15 @@ import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { type EarlierFindings, PodProbes } from '../probes/pod-probes.js';
 import type { ProbeCount } from '../probes/probe-counts.js';
-import type { Chores } from './chores.js';
-import { ContainerKiller, type KillOrder } from './container-killer.js';
+import type { PodTasks } from './pod-tasks.js';
+import { ContainerKiller, type KillRequest } from './container-killer.js';
 import { resourcesOf } from './container-spec.js';
-import { createContainer, type StartOrder, startContainer } from './container-starter.js';
+import { createContainer, type StartRequest, startContainer } from './container-starter.js';
 import { ContainerConfigError } from './environment.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
 import { type Handler, hookFailure, runHook } from './hooks.js';
-import { containerNamed, type ContainerKind, graceSecondsOf, podText, toldContainers } from './pod-facts.js';
-import { currentOf, type Doom, giveUp } from './pod-observation.js';
+import { containerNamed, type ContainerKind, graceSecondsOf, podText, allContainerStatuses } from './pod-facts.js';
+import { currentOf, type KillDecision, killForFailedProbe } from './pod-observation.js';
 import { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
 import { resourcesText } from './resizing.js';
@@ -38,8 +38,8 @@ export class PodContainers {
   readonly #probes: PodProbes;
   readonly #killer: ContainerKiller;
   readonly #host: ContainersHost;
-  readonly #chores: Chores;
-  readonly #toldBackOff = new SparseMap<string, number>();
+  readonly #tasks: PodTasks;
+  readonly #reportedBackOff = new SparseMap<string, number>();
   /** Containers that are still waiting for their image. Termination does not wait for them. */
   readonly #pulling = new SparseSet<string>();
   readonly #hooks = new AbortController();
@@ -47,10 +47,10 @@ export class PodContainers {
   constructor(
     private readonly services: PodServices,
     host: ContainersHost,
-    chores: Chores,
+    chores: PodTasks,
   ) {
     this.#host = host;
-    this.#chores = chores;
+    this.#tasks = chores;
     this.#killer = new ContainerKiller(services);
     const { runtime, transport, slots, clock, random } = services;
     this.#probes = new PodProbes({
@@ -62,7 +62,7 @@ export class PodContainers {
       tell: (name, reason, message) => services.event(host.pod, 'Warning', reason, message, name),
       onChange: () => host.poke(),
       onDead: (name, id, type, graceSeconds) => {
-        this.record.doomed.set(name, giveUp(host.pod, name, id, type, graceSeconds));
+        this.record.doomed.set(name, killForFailedProbe(host.pod, name, id, type, graceSeconds));
         host.poke();
       },
     });
@@ -108,7 +108,7 @@ export class PodContainers {
       this.#pulling.delete(name);
       return !this.#host.ending && !this.#host.closed;
     };
-    const order: StartOrder = {
+    const order: StartRequest = {
       pod: this.#host.pod,
       container,
       kind,
@@ -144,7 +144,7 @@ export class PodContainers {
     throw new ContainerConfigError(`unable to find target container ${targetContainerName}`);
   }
 
-  async #startCreated(order: StartOrder, id: string): Promise<void> {
+  async #startCreated(order: StartRequest, id: string): Promise<void> {
     const { name, lifecycle } = order.container;
     if (lifecycle?.postStart) this.record.setStarting(name, true);
     try {
@@ -153,7 +153,7 @@ export class PodContainers {
       // The container may be running although the response was lost.
       if (failure && this.record.byId(id)?.current.state !== 'running') throw failure;
       this.record.waiting.delete(name);
-      this.#toldBackOff.delete(name);
+      this.#reportedBackOff.delete(name);
       if (lifecycle?.postStart) await this.#runPostStart(order.container, lifecycle.postStart, id);
     } finally {
       this.record.setStarting(name, false);
@@ -182,16 +182,16 @@ export class PodContainers {
     this.services.event(this.#host.pod, 'Warning', 'Failed', `Error: ${eventTextOf(error)}`, name);
     if (error.retryMs === undefined) return;
     const untilMs = this.services.clock.monotonic() + error.retryMs;
-    this.#chores.hold(`container ${name}`, untilMs);
+    this.#tasks.hold(`container ${name}`, untilMs);
   }
 
   tellBackOff(name: string, { untilMs, delayMs }: { untilMs: number; delayMs: number }): void {
-    this.#chores.wakeAt(untilMs);
+    this.#tasks.wakeAt(untilMs);
     const text = podText(this.#host.pod);
     const message = `back-off ${goDuration(delayMs)} restarting failed container=${name} pod=${text}`;
     this.record.waiting.set(name, { reason: 'CrashLoopBackOff', message });
-    if (this.#toldBackOff.get(name) === untilMs) return;
-    this.#toldBackOff.set(name, untilMs);
+    if (this.#reportedBackOff.get(name) === untilMs) return;
+    this.#reportedBackOff.set(name, untilMs);
     this.services.event(
       this.#host.pod,
       'Warning',
@@ -232,7 +232,7 @@ export class PodContainers {
   }
 
   /** Marks a container for killing and kills it. */
-  end(name: string, doom: Doom): Promise<void> {
+  end(name: string, doom: KillDecision): Promise<void> {
     this.record.doomed.set(name, doom);
     return this.#kill(doom.id, name, doom.message, doom.graceSeconds);
   }
@@ -269,18 +269,18 @@ export class PodContainers {
     const container = containerNamed(this.#host.pod, name);
     const current = currentOf(this.#host.pod, this.record, name);
     if (container && current?.state === 'running' && !observed?.starting)
-      this.#probes.add(this.#host.pod, container, current, this.podIP, earlierFindings(current, status));
+      this.#probes.add(this.#host.pod, container, current, this.podIP, earlierProbeResults(current, status));
   }
 
   /** Adopts containers that an earlier agent started. */
   adopt(containers: readonly ContainerState[]): void {
     for (const state of [...containers].sort((a, b) => a.attempt - b.attempt)) {
-      const stale = this.record.observe(state, this.#toldMessage(state));
+      const stale = this.record.observe(state, this.#reportedMessage(state));
       // On failure, the pod's cleanup removes it.
       if (stale) void this.services.runtime.removeContainer(stale).catch(() => undefined);
     }
     for (const [name, { current }] of this.record.containers) {
-      if (current.state === 'exited') this.#chores.run(`inspect ${current.id}`, () => this.inspect(current.id, name));
+      if (current.state === 'exited') this.#tasks.run(`inspect ${current.id}`, () => this.inspect(current.id, name));
       else this.#probe(name);
     }
   }
@@ -291,26 +291,26 @@ export class PodContainers {
   }
 
   /** Returns the container's termination message from the status stored in the API. */
-  #toldMessage({ id }: ContainerState): string | undefined {
-    const ends = this.#told().flatMap(({ state, lastState }) => [state?.terminated, lastState?.terminated]);
+  #reportedMessage({ id }: ContainerState): string | undefined {
+    const ends = this.#reportedStatuses().flatMap(({ state, lastState }) => [state?.terminated, lastState?.terminated]);
     return ends.find((end) => end?.containerID?.endsWith(id))?.message;
   }
 
-  #told(): readonly ContainerStatus[] {
-    return toldContainers(this.#host.pod.status);
+  #reportedStatuses(): readonly ContainerStatus[] {
+    return allContainerStatuses(this.#host.pod.status);
   }
 
   /** Starts the preStop hook of a container that must keep running until others have exited. Idempotent. */
   prepareStop(state: ContainerState, seconds: number): void {
-    this.#killer.prepare(this.#host.pod, this.#stopOrder(state, seconds));
+    this.#killer.prepare(this.#host.pod, this.#killRequest(state, seconds));
   }
 
   async stop(state: ContainerState, seconds: number): Promise<void> {
-    await this.#killer.kill(this.#host.pod, this.#stopOrder(state, seconds));
+    await this.#killer.kill(this.#host.pod, this.#killRequest(state, seconds));
     await this.inspect(state.id, state.name);
   }
 
-  #stopOrder(state: ContainerState, seconds: number): KillOrder {
+  #killRequest(state: ContainerState, seconds: number): KillRequest {
     const latest = this.services.clock.monotonic() + seconds * 1_000;
     const deadlineMs = () => Math.max(Math.min(latest, this.#host.deadlineMs ?? latest), 0);
     return { state, message: `Stopping container ${state.name}`, deadlineMs, podIP: this.podIP };
@@ -318,8 +318,8 @@ export class PodContainers {
 }
 
 /** Returns the probe results stored in the API for a container that an earlier agent started. */
-function earlierFindings({ id }: ContainerState, status: PodStatus | undefined): EarlierFindings | undefined {
-  const told = toldContainers(status).find(({ containerID }) => containerID?.endsWith(id));
+function earlierProbeResults({ id }: ContainerState, status: PodStatus | undefined): EarlierFindings | undefined {
+  const told = allContainerStatuses(status).find(({ containerID }) => containerID?.endsWith(id));
   return told && { started: told.started ?? false, ready: told.ready };
 }
 

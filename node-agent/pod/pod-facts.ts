@@ -76,7 +76,7 @@ export function restartRule({ restartPolicy, restartPolicyRules }: Container, ex
 }
 
 /** Returns the statuses of a pod's regular, init and ephemeral containers. */
-export function toldContainers(told: PodStatus | undefined): readonly ContainerStatus[] {
+export function allContainerStatuses(told: PodStatus | undefined): readonly ContainerStatus[] {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = told ?? {};
   return [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses] as ContainerStatus[];
 }
@@ -85,6 +85,6 @@ export function toldContainers(told: PodStatus | undefined): readonly ContainerS
  * Returns a container's reported status if it is terminated. For a container that cannot restart, this stays valid
  * after the container has been removed.
  */
-export function toldEnd(told: PodStatus | undefined, name: string): ContainerStatus | undefined {
-  return toldContainers(told).find((status) => status.name === name && status.state?.terminated);
+export function findTerminatedStatus(told: PodStatus | undefined, name: string): ContainerStatus | undefined {
+  return allContainerStatuses(told).find((status) => status.name === name && status.state?.terminated);
 }

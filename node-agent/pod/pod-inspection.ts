@@ -1,6 +1,6 @@
 /** Inspects a pod's sandbox and containers when the runtime reports an event. An event alone is never trusted. */
 import type { ContainerState, RuntimeEvent, Sandbox } from '../containers/container-runtime.js';
-import type { Chores } from './chores.js';
+import type { PodTasks } from './pod-tasks.js';
 import type { PodContainers } from './pod-containers.js';
 import type { PodSandbox } from './pod-sandbox.js';
 
@@ -8,7 +8,7 @@ export class PodInspection {
   constructor(
     private readonly containers: PodContainers,
     private readonly sandbox: PodSandbox,
-    private readonly chores: Chores,
+    private readonly chores: PodTasks,
   ) {}
 
   onEvent(event: RuntimeEvent): void {

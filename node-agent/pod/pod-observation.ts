@@ -26,7 +26,7 @@ export interface ObservedContainer {
 }
 
 /** The agent's decision to kill a running container. */
-export interface Doom {
+export interface KillDecision {
   /** The container's ID. */
   readonly id: string;
   /** The message of the Killing event. */
@@ -41,13 +41,13 @@ export interface Doom {
  * Returns the kill decision for a failed probe, with the kubelet's message. The plan repeats the kill until the
  * container has exited.
  */
-export function giveUp(
+export function killForFailedProbe(
   { spec }: Pod,
   name: string,
   id: string,
   type: 'Liveness' | 'Startup',
   graceSeconds: number | undefined,
-): Doom {
+): KillDecision {
   const why = `failed ${type.toLowerCase()} probe`;
   if (spec.initContainers?.some((one) => one.name === name))
     return { id, message: `Init container ${name} ${why}`, graceSeconds, restarts: true };
@@ -63,7 +63,7 @@ export interface WaitingReason {
 }
 
 /** The current probe results of a pod's containers. */
-export interface ProbeFindings {
+export interface ProbeResults {
   /** The startup probe has passed. */
   started(container: string): boolean;
   /** The readiness probe's last result. */
@@ -76,8 +76,8 @@ export interface PodObservation {
   readonly containers: ReadonlyMap<string, ObservedContainer>;
   readonly waiting: ReadonlyMap<string, WaitingReason>;
   /** Kill decisions by container name. An entry for a container that has since been replaced has no effect. */
-  readonly doomed: ReadonlyMap<string, Doom>;
-  readonly probes: ProbeFindings;
+  readonly doomed: ReadonlyMap<string, KillDecision>;
+  readonly probes: ProbeResults;
 }
 
 /** Returns the current container with this name, unless it belongs to an earlier sandbox or restart round. */
@@ -93,7 +93,7 @@ export function currentOf(
 }
 
 /** Whether an exited container will be restarted. */
-export function comesAgain(
+export function willRestart(
   pod: Pod,
   seen: PodObservation,
   container: Container,

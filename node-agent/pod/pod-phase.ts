@@ -9,16 +9,16 @@ type Statuses = ReadonlyMap<string, ContainerStatus>;
 /** `ending` means that the pod is terminating, so no container restarts. */
 export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): Phase {
   const counts = countsOf(pod, statuses);
-  if (ending) return phaseOfEnding(pod, statuses, counts);
+  if (ending) return phaseOfTerminating(pod, statuses, counts);
   const { initializing, starting, waiting, running, ended, good, restarting } = counts;
   if (counts.hasFailedToBegin) return 'Failed';
-  if (initializing > 0 || waiting > 0 || (starting > 0 && !hasBegun(pod, statuses))) return 'Pending';
+  if (initializing > 0 || waiting > 0 || (starting > 0 && !hasStarted(pod, statuses))) return 'Pending';
   if (running > 0 || restarting > 0) return 'Running';
   return ended === good ? 'Succeeded' : 'Failed';
 }
 
 /** Whether any main container has ever started. */
-export const hasBegun = ({ spec }: Pod, statuses: Statuses): boolean =>
+export const hasStarted = ({ spec }: Pod, statuses: Statuses): boolean =>
   spec.containers.some(({ name }) => {
     const { state, lastState } = statuses.get(name) ?? {};
     return state?.running || state?.terminated || lastState?.terminated;
@@ -40,7 +40,7 @@ interface Counts {
 }
 
 /** Returns a container's latest termination, which is in `lastState` while it waits to restart. */
-const endOf = ({ state, lastState }: Partial<ContainerStatus>) =>
+const lastTerminationOf = ({ state, lastState }: Partial<ContainerStatus>) =>
   state?.terminated ?? (state?.running ? undefined : lastState?.terminated);
 
 function countsOf(pod: Pod, statuses: Statuses): Counts {
@@ -48,7 +48,7 @@ function countsOf(pod: Pod, statuses: Statuses): Counts {
   let hasFailedToBegin = false;
   for (const container of pod.spec.initContainers ?? []) {
     const status = statuses.get(container.name) ?? {};
-    const end = endOf(status);
+    const end = lastTerminationOf(status);
     if (isSidecar(container)) countSidecar(counts, status);
     else if (!end) counts.initializing++;
     else if (end.exitCode !== 0 && !restartsAfter(pod, container, 'init', end.exitCode)) hasFailedToBegin = true;
@@ -63,8 +63,8 @@ function countSidecar(
 ): void {
   const isRunning = status.state?.running !== undefined;
   if (isRunning) counts.running++;
-  else if (!endOf(status)) counts.waiting++;
-  if (isRunning ? !status.started : !endOf(status)) counts.starting++;
+  else if (!lastTerminationOf(status)) counts.waiting++;
+  if (isRunning ? !status.started : !lastTerminationOf(status)) counts.starting++;
 }
 
 function countMain(
@@ -73,7 +73,7 @@ function countMain(
   container: Container,
   status: Partial<ContainerStatus>,
 ): void {
-  const end = endOf(status);
+  const end = lastTerminationOf(status);
   if (status.state?.running) counts.running++;
   else if (!end) counts.waiting++;
   else {
@@ -84,12 +84,12 @@ function countMain(
 }
 
 /** The phase of a terminating pod. A container that never ran counts as failed. */
-function phaseOfEnding({ spec }: Pod, statuses: Statuses, { running }: Counts): Phase {
+function phaseOfTerminating({ spec }: Pod, statuses: Statuses, { running }: Counts): Phase {
   const ends = spec.containers
     .map(({ name }): Partial<ContainerStatus> => statuses.get(name) ?? {})
     .filter(({ state }) => !state?.running);
-  const isAnyMissing = ends.some((status) => !endOf(status));
+  const isAnyMissing = ends.some((status) => !lastTerminationOf(status));
   if (running > 0 || [...statuses.values()].some(({ state }) => state?.running))
     return isAnyMissing ? 'Pending' : 'Running';
-  return isAnyMissing || ends.some((status) => endOf(status)!.exitCode !== 0) ? 'Failed' : 'Succeeded';
+  return isAnyMissing || ends.some((status) => lastTerminationOf(status)!.exitCode !== 0) ? 'Failed' : 'Succeeded';
 }

@@ -4,11 +4,11 @@
  */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
-import { type ContainerKind, isSidecar, toldContainers, toldEnd } from './pod-facts.js';
+import { type ContainerKind, isSidecar, allContainerStatuses, findTerminatedStatus } from './pod-facts.js';
 import {
-  comesAgain,
+  willRestart,
   currentOf,
-  type Doom,
+  type KillDecision,
   isRunning,
   type ObservedContainer,
   type PodObservation,
@@ -27,7 +27,7 @@ export type PodAction =
       readonly attempt: number;
     }
   | { readonly kind: 'resize'; readonly container: Container; readonly id: string }
-  | { readonly kind: 'kill'; readonly name: string; readonly doom: Doom };
+  | { readonly kind: 'kill'; readonly name: string; readonly doom: KillDecision };
 
 export interface PodPlan {
   readonly actions: readonly PodAction[];
@@ -38,18 +38,18 @@ export interface PodPlan {
 }
 
 /** Returns when an exited container may restart, or undefined if it may restart now. */
-export type WaitOf = (
+export type GetBackOff = (
   name: string,
   exitedMs: number,
 ) => { readonly untilMs: number; readonly delayMs: number } | undefined;
 
 /** The kubelet's message for this case. */
-const BEGINS_ANEW = 'killing';
+const RESTART_ALL_MESSAGE = 'killing';
 
 type Progress = 'pending' | 'done' | 'failed';
 
 /** Returns the actions that are due now, independently of earlier calls. */
-export function planPod(pod: Pod, seen: PodObservation, waitOf: WaitOf): PodPlan {
+export function planPod(pod: Pod, seen: PodObservation, waitOf: GetBackOff): PodPlan {
   const planner = new Planner(pod, seen, waitOf);
   planner.run();
   return planner;
@@ -64,7 +64,7 @@ class Planner implements PodPlan {
   constructor(
     private readonly pod: Pod,
     private readonly seen: PodObservation,
-    private readonly waitOf: WaitOf,
+    private readonly waitOf: GetBackOff,
   ) {}
 
   run(): void {
@@ -75,7 +75,7 @@ class Planner implements PodPlan {
       this.actions.push({ kind: 'prepareVolumes' });
       return;
     }
-    if (this.#beginsAnew()) return;
+    if (this.#killPreviousRound()) return;
     this.#ephemeral();
     const initialized = this.#initialize();
     if (initialized === 'failed') this.finished = true;
@@ -83,16 +83,16 @@ class Planner implements PodPlan {
   }
 
   /** Kills containers of the previous round when all containers must restart. Returns true while any of them runs. */
-  #beginsAnew(): boolean {
+  #killPreviousRound(): boolean {
     const round = roundOf(this.pod, this.seen);
     const old = [...this.seen.containers.values()].filter((one) => isRunning(one) && isOfEarlierRound(one, round));
-    for (const { current } of old) this.#kill(current, BEGINS_ANEW, 0);
+    for (const { current } of old) this.#kill(current, RESTART_ALL_MESSAGE, 0);
     return old.length > 0;
   }
 
   #withoutSandbox(): void {
     const { sandbox, containers } = this.seen;
-    if (sandbox && !this.#wantsSandboxAgain()) {
+    if (sandbox && !this.#needsNewSandbox()) {
       this.finished = true;
       return;
     }
@@ -109,22 +109,22 @@ class Planner implements PodPlan {
    * Whether anything is left to run in a new sandbox after the old one died. A pod with restartPolicy Never terminates
    * with its sandbox, regardless of its containers' own policies.
    */
-  #wantsSandboxAgain(): boolean {
+  #needsNewSandbox(): boolean {
     const { pod, seen } = this;
     if (seen.containers.size === 0) return true;
     if (pod.spec.restartPolicy === 'Never') return false;
     const hasBegun = pod.spec.containers.some(({ name }) => seen.containers.has(name));
-    return !hasBegun || pod.spec.containers.some((container) => !this.#hasDoneItsWork(container));
+    return !hasBegun || pod.spec.containers.some((container) => !this.#hasCompleted(container));
   }
 
-  #hasDoneItsWork({ name, restartPolicy = this.pod.spec.restartPolicy }: Container): boolean {
+  #hasCompleted({ name, restartPolicy = this.pod.spec.restartPolicy }: Container): boolean {
     const current = this.seen.containers.get(name)?.current;
     return restartPolicy === 'OnFailure' && current?.state === 'exited' && current.exitCode === 0;
   }
 
   #ephemeral(): void {
     for (const container of this.pod.spec.ephemeralContainers ?? []) {
-      if (this.seen.containers.has(container.name) || toldEnd(this.pod.status, container.name)) continue;
+      if (this.seen.containers.has(container.name) || findTerminatedStatus(this.pod.status, container.name)) continue;
       this.#start(container as Container, 'ephemeral', undefined);
     }
   }
@@ -156,7 +156,7 @@ class Planner implements PodPlan {
     const current = currentOf(this.pod, this.seen, container.name);
     if (!current || current.state === 'created') this.#start(container, 'init', observed);
     else if (current.state === 'exited') this.#restart(container, 'init', observed!);
-    else if (!this.#hasToEnd(container, current) && !observed?.starting && this.seen.probes.started(container.name))
+    else if (!this.#killOrResize(container, current) && !observed?.starting && this.seen.probes.started(container.name))
       return 'done';
     return 'pending';
   }
@@ -190,7 +190,7 @@ class Planner implements PodPlan {
         continue;
       if (observed?.current.state === 'exited' && (current || isNew)) this.#restart(container, 'main', observed!);
       else if (!current || current.state === 'created') this.#start(container, 'main', observed);
-      else this.#hasToEnd(container, current);
+      else this.#killOrResize(container, current);
       left++;
     }
     this.finished = left === 0;
@@ -209,7 +209,9 @@ class Planner implements PodPlan {
       this.#isMainStarting = !this.seen.waiting.has(container.name);
     }
     const current = observed?.current;
-    const attempt = current ? current.attempt + (current.state === 'created' ? 0 : 1) : this.#startsTold(container);
+    const attempt = current
+      ? current.attempt + (current.state === 'created' ? 0 : 1)
+      : this.#reportedAttempts(container);
     this.actions.push({ kind: 'start', container, containerKind, attempt });
   }
 
@@ -217,19 +219,19 @@ class Planner implements PodPlan {
    * Derives the attempt number from the reported status, so that restart counts survive a runtime that has lost its
    * containers.
    */
-  #startsTold({ name }: Container): number {
-    const told = toldContainers(this.pod.status).find((status) => status.name === name);
+  #reportedAttempts({ name }: Container): number {
+    const told = allContainerStatuses(this.pod.status).find((status) => status.name === name);
     return told?.containerID ? told.restartCount + 1 : 0;
   }
 
   #restartsAfter(container: Container, kind: ContainerKind, state: ContainerState): boolean {
-    return comesAgain(this.pod, this.seen, container, kind, state);
+    return willRestart(this.pod, this.seen, container, kind, state);
   }
 
   /**
    * Kills a running container that has failed a probe or whose image has changed. Returns true if it is being killed.
    */
-  #hasToEnd(container: Container, current: ContainerState): boolean {
+  #killOrResize(container: Container, current: ContainerState): boolean {
     const doom = this.seen.doomed.get(container.name);
     const image = current.labels[runtimeLabels.image];
     if (doom?.id === current.id) this.actions.push({ kind: 'kill', name: current.name, doom });

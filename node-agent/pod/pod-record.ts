@@ -3,11 +3,11 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerState, Sandbox } from '../containers/container-runtime.js';
 import {
-  type Doom,
+  type KillDecision,
   normalized,
   type ObservedContainer,
   type PodObservation,
-  type ProbeFindings,
+  type ProbeResults,
   vanished,
   type WaitingReason,
 } from './pod-observation.js';
@@ -18,12 +18,12 @@ export class PodRecord implements PodObservation {
   volumePaths: ReadonlyMap<string, string> = new SparseMap();
   readonly containers = new Map<string, ObservedContainer>();
   readonly waiting = new SparseMap<string, WaitingReason>();
-  readonly doomed = new SparseMap<string, Doom>();
+  readonly doomed = new SparseMap<string, KillDecision>();
   readonly #starting = new SparseSet<string>();
 
   constructor(
     private readonly clock: Clock,
-    readonly probes: ProbeFindings,
+    readonly probes: ProbeResults,
   ) {}
 
   byId(id: string): ObservedContainer | undefined {

@@ -51,7 +51,7 @@ export class PodSandbox {
     // After a reboot the control plane may be unreachable.
     const handler = before?.runtimeHandler ?? (await this.#runtimeHandler());
     const usedDns = dns.servers.length > 0 ? dns : undefined;
-    if (usedDns && !clusterDns && wantsClusterDns(pod)) this.#tellMissingDns(pod);
+    if (usedDns && !clusterDns && wantsClusterDns(pod)) this.#reportMissingDns(pod);
     for (const omission of dns.omitted) this.services.event(pod, 'Warning', 'DNSConfigForming', omission);
     const hostname = kernelNameOf(pod, this.services.clusterDomain);
     const spec = sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler);
@@ -62,7 +62,7 @@ export class PodSandbox {
   }
 
   /** Without this Event, a process that waits for a cluster DNS name would hang with no explanation. */
-  #tellMissingDns(pod: Pod): void {
+  #reportMissingDns(pod: Pod): void {
     const why =
       'cluster DNS is not available on this node because the node agent is not running as root, so Service names will not resolve. Falling back to "Default" policy, which uses the DNS settings of the host.';
     this.services.event(pod, 'Warning', 'MissingClusterDNS', why);

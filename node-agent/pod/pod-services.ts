@@ -13,7 +13,7 @@ import type { ClusterDns } from '../network/resolv-conf.js';
 import type { ExecSlots } from '../probes/exec-slots.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
-import type { PodActor } from './pod-actor.js';
+import type { PodWorker } from './pod-worker.js';
 
 /** Reads the objects that pods reference through the node-link, and caches them while they are referenced. */
 export interface ConfigSource {
@@ -79,7 +79,7 @@ export interface PodServices {
    * Signals that the pod's status may have changed. It is computed and reported once, at the end of this event loop
    * turn.
    */
-  changed(actor: PodActor): void;
+  changed(actor: PodWorker): void;
   /** Signals that nothing of the pod is left on the node. */
-  gone(actor: PodActor): void;
+  gone(actor: PodWorker): void;
 }

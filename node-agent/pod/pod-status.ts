@@ -5,9 +5,9 @@ import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { containerStatus } from './container-status.js';
 import { conditionsOf } from './pod-conditions.js';
-import { type ContainerKind, restartsAfter, toldEnd } from './pod-facts.js';
+import { type ContainerKind, restartsAfter, findTerminatedStatus } from './pod-facts.js';
 import type { PodObservation } from './pod-observation.js';
-import { hasBegun, type Phase, phaseOf } from './pod-phase.js';
+import { hasStarted, type Phase, phaseOf } from './pod-phase.js';
 import { isRestartingAll, mayRestartAll } from './restart-rounds.js';
 import { resizeInProgress } from './resizing.js';
 
@@ -55,12 +55,12 @@ export function podStatus(
     });
   const main = of(pod.spec.containers, 'main');
   const init = of(pod.spec.initContainers, 'init').map((status, i) => {
-    const kept = withToldEnd(pod, pod.spec.initContainers![i]!, status, before);
+    const kept = withReportedTermination(pod, pod.spec.initContainers![i]!, status, before);
     all.set(status.name, kept);
     return kept;
   });
   const ephemeral = of(pod.spec.ephemeralContainers as Container[] | undefined, 'ephemeral').map(
-    (status) => (status.state?.terminated ? undefined : toldEnd(before, status.name)) ?? status,
+    (status) => (status.state?.terminated ? undefined : findTerminatedStatus(before, status.name)) ?? status,
   );
 
   const phase = finalPhase(pod, all, before, context);
@@ -91,12 +91,12 @@ export function podStatus(
     containerStatuses: main.toSorted(byName),
     ...(ephemeral.length > 0 ? { ephemeralContainerStatuses: ephemeral.toSorted(byName) } : {}),
     qosClass: pod.status?.qosClass ?? qosClassOf(pod),
-    ...wholeOf(pod),
+    ...podLevelResourcesOf(pod),
   };
 }
 
 /** Returns the pod-level resources, if the pod specifies any. */
-function wholeOf({ spec: { resources } }: Pod): Pick<PodStatus, 'resources' | 'allocatedResources'> {
+function podLevelResourcesOf({ spec: { resources } }: Pod): Pick<PodStatus, 'resources' | 'allocatedResources'> {
   if (!resources) return {};
   return { resources, ...(resources.requests && { allocatedResources: resources.requests }) };
 }
@@ -108,7 +108,7 @@ const byName = (a: ContainerStatus, b: ContainerStatus): number => (a.name < b.n
  * A completed init container runs again in a new sandbox, but the API rejects a transition out of its terminated state.
  * The reported termination therefore stays until the container terminates again.
  */
-function withToldEnd(
+function withReportedTermination(
   pod: Pod,
   container: Container,
   status: ContainerStatus,
@@ -134,7 +134,7 @@ function finalPhase(
   const phase = phaseOf(pod, all, context.ending);
   // Report a terminal phase only once everything has stopped, because controllers take it to mean that nothing runs any
   // more.
-  if (isTerminalPhase(phase) && !context.stopped) return hasBegun(pod, all) ? 'Running' : 'Pending';
+  if (isTerminalPhase(phase) && !context.stopped) return hasStarted(pod, all) ? 'Running' : 'Pending';
   return phase;
 }
 

@@ -6,10 +6,10 @@ import { BadRequestError, InternalError, NotFoundError, StatusError, type Status
 import { type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import { RuntimeError } from '../containers/container-runtime.js';
-import type { PodActor } from './pod-actor.js';
-import { containerNamed, namesOfContainers, toldEnd } from './pod-facts.js';
+import type { PodWorker } from './pod-worker.js';
+import { containerNamed, namesOfContainers, findTerminatedStatus } from './pod-facts.js';
 
-type Find = (open: PodStreamOpen) => PodActor | undefined;
+type Find = (open: PodStreamOpen) => PodWorker | undefined;
 
 /** Never rejects; the stream is closed when it returns. */
 export async function serveStream(
@@ -37,7 +37,7 @@ function asStatus(error: Error): Error {
 
 async function serve(
   runtime: ContainerRuntime,
-  actor: PodActor,
+  actor: PodWorker,
   open: PodStreamOpen,
   stream: BusStream,
 ): Promise<void> {
@@ -58,7 +58,7 @@ async function serve(
   await writeStatus(stream, await runtime.exec(id, open, stream));
 }
 
-function checkName(actor: PodActor, name: string): void {
+function checkName(actor: PodWorker, name: string): void {
   if (containerNamed(actor.pod, name)) return;
   const all = namesOfContainers(actor.pod).join(' ');
   if (name) throw new BadRequestError(`container ${name} is not valid for pod ${actor.pod.metadata.name}`);
@@ -67,7 +67,7 @@ function checkName(actor: PodActor, name: string): void {
   );
 }
 
-function idForLogs(actor: PodActor, open: PodStreamOpen & { kind: 'logs' }): string {
+function idForLogs(actor: PodWorker, open: PodStreamOpen & { kind: 'logs' }): string {
   const { container: name, options } = open;
   checkName(actor, name);
   const where = `container "${name}" in pod "${open.pod}"`;
@@ -80,7 +80,7 @@ function idForLogs(actor: PodActor, open: PodStreamOpen & { kind: 'logs' }): str
     return previous.id;
   }
   if (known) return known.current.id;
-  const ended = toldEnd(actor.status(), name);
+  const ended = findTerminatedStatus(actor.status(), name);
   if (ended)
     throw new BadRequestError(`unable to retrieve container logs for ${ended.containerID}: the container was removed`);
   const reason =
@@ -91,7 +91,7 @@ function idForLogs(actor: PodActor, open: PodStreamOpen & { kind: 'logs' }): str
   throw new BadRequestError(`${where} is waiting to start: ${reason}`);
 }
 
-function runningId(actor: PodActor, name: string): string {
+function runningId(actor: PodWorker, name: string): string {
   checkName(actor, name);
   const known = actor.container(name);
   if (known?.current.state === 'running') return known.current.id;

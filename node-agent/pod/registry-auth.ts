@@ -1,7 +1,7 @@
 /** Selects the image pull secrets that match an image. Pure. */
 import type { Secret } from '../../schemas/meta/object.js';
 import type { RegistryAuth } from '../containers/container-runtime.js';
-import { fitOf } from '../containers/registry-pattern.js';
+import { matchRegistryPattern } from '../containers/registry-pattern.js';
 
 interface Entry {
   auth?: string;
@@ -20,7 +20,7 @@ export function authsFor(image: string, secrets: readonly Secret[], own: readonl
 
 function matching(image: string, all: readonly Record<string, Entry>[]): RegistryAuth[] {
   const found = all.flatMap(Object.entries<Entry>).flatMap(([server, entry]) => {
-    const length = fitOf(server, image);
+    const length = matchRegistryPattern(server, image);
     return length === undefined ? [] : [{ length, auth: authOf(server, entry) }];
   });
   return found.sort((a, b) => b.length - a.length).map(({ auth }) => auth);

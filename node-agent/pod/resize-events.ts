@@ -2,12 +2,12 @@
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { PodVerdict } from './pod-status.js';
 
-type Tell = (type: 'Normal' | 'Warning', reason: string, message: string) => void;
+type RecordEvent = (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 
 export class ResizeEvents {
-  #told = '';
+  #reported = '';
 
-  constructor(private readonly tell: Tell) {}
+  constructor(private readonly tell: RecordEvent) {}
 
   /**
    * Called after every change. `pending` is why the resize cannot be applied yet; `progress` is set while it is being
@@ -21,9 +21,9 @@ export class ResizeEvents {
     const { reason, message } = pending ?? progress ?? {};
     const stage = reason ?? (progress ? 'Started' : '');
     const state = `${stage} ${message ?? ''}`.trim();
-    if (state === this.#told) return;
-    const hadBegun = /^(Started|Error)/.test(this.#told);
-    this.#told = state;
+    if (state === this.#reported) return;
+    const hadBegun = /^(Started|Error)/.test(this.#reported);
+    this.#reported = state;
     if (pending) this.tell('Warning', `Resize${stage}`, textOf(pod, [], stage, message));
     else if (stage === 'Error') this.tell('Warning', 'ResizeError', textOf(pod, pod.spec.containers, 'error', message));
     else if (progress) this.tell('Normal', 'ResizeStarted', textOf(pod, pod.spec.containers, 'started'));

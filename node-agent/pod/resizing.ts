@@ -2,7 +2,7 @@
  * In-place pod resize (KEP-1287): compares the resources that containers have with those that their spec requests.
  * Pure.
  */
-import { type Amounts, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
+import { type Amounts, podRequests } from '../../schemas/kinds/pod/pod-requests.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { compareQuantities } from '../../schemas/meta/quantity.js';
 import { containerNamed } from './pod-facts.js';
@@ -95,12 +95,12 @@ export const withResourcesOf = (pod: Pod, earlier: Pod): Pod =>
  * Returns a pod that an earlier agent ran with its previous resources, if it has requested more since. Whether the
  * increase fits is decided after all pods have been admitted.
  */
-export function asItRan(pod: Pod): Pod {
+export function withAllocatedResources(pod: Pod): Pod {
   if (isUnchanged(pod)) return pod;
   const whole = pod.spec.resources && (pod.status?.resources ?? pod.spec.resources);
   const before = withResources(pod, whole, (container) => reportedResources(pod, container));
-  const had: Amounts = podNeeds(before.spec);
-  const asks = Object.entries(podNeeds(pod.spec));
+  const had: Amounts = podRequests(before.spec);
+  const asks = Object.entries(podRequests(pod.spec));
   return asks.some(([name, amount]) => amount > (had[name] ?? 0)) ? before : pod;
 }
 

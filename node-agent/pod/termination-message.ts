@@ -1,7 +1,7 @@
 /**
  * Reads a container's termination message from its termination log file, or from the tail of its log after an error.
  */
-import { streamEnd } from './stream-end.js';
+import { createTailStream } from './tail-stream.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { agentLimits } from '../agent-limits.js';
@@ -24,14 +24,14 @@ export async function terminationMessage(
     const text = await services.volumes.readFile(pod.metadata.uid, file, agentLimits.terminationMessageBytesMax);
     if (text || state.exitCode === 0 || container.terminationMessagePolicy !== 'FallbackToLogsOnError')
       return Buffer.from(text).toString('utf8', 0, bytesMax);
-    return await endOfLog(services, state, Math.min(bytesMax, agentLimits.fallbackLogBytesMax));
+    return await readLogTail(services, state, Math.min(bytesMax, agentLimits.fallbackLogBytesMax));
   } catch {
     return '';
   }
 }
 
-async function endOfLog(services: PodServices, state: ContainerState, bytesMax: number): Promise<string> {
-  const stream = streamEnd(64 * 1024);
+async function readLogTail(services: PodServices, state: ContainerState, bytesMax: number): Promise<string> {
+  const stream = createTailStream(64 * 1024);
   const options = { follow: false, previous: false, timestamps: false, tailLines: agentLimits.fallbackLogLinesMax };
   await services.runtime.logs(state.id, options, stream);
   return stream.text().slice(-bytesMax);

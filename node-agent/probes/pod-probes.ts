@@ -4,7 +4,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { ContainerState } from '../containers/container-runtime.js';
-import type { ProbeFindings } from '../pod/pod-observation.js';
+import type { ProbeResults } from '../pod/pod-observation.js';
 import { type ProbeCount, ProbeCounts } from './probe-counts.js';
 import { type ProbeType, ProbeWorker } from './probe-worker.js';
 import { type Probe, type ProbeMeans, type ProbeResult, runProbe } from './run-probe.js';
@@ -34,7 +34,7 @@ export interface EarlierFindings {
   readonly ready: boolean;
 }
 
-export class PodProbes implements ProbeFindings {
+export class PodProbes implements ProbeResults {
   readonly #probed = new SparseMap<string, Probed>();
   /** Most pods have no probes. */
   #counts: ProbeCounts | undefined;

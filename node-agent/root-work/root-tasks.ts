@@ -1,6 +1,6 @@
 /** Work on this machine that takes root. Each task is plain data and may be repeated, so an agent that isn't root can send it to a process that is. */
 import { lchown, rm } from 'node:fs/promises';
-import { type PodCgroup, shareOut } from '../cgroups/cgroup-shares.js';
+import { type PodCgroup, applyPodCgroups } from '../cgroups/cgroup-shares.js';
 import { removePodCgroup } from '../cgroups/pod-cgroup.js';
 import { killExecuted } from '../containers/docker/kill-executed.js';
 import { bindSubPath } from '../volumes/bind-sub-path.js';
@@ -55,7 +55,7 @@ export async function performRootTask(task: RootTask): Promise<void> {
     case 'kill':
       return killExecuted(task);
     case 'shares':
-      return shareOut(task.pods);
+      return applyPodCgroups(task.pods);
     case 'cgroup':
       return removePodCgroup(task.parent);
   }

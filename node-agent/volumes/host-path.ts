@@ -1,7 +1,7 @@
 /** hostPath volumes: the machine's own files. */
 import { chmod, open, stat } from 'node:fs/promises';
 import type { Stats } from 'node:fs';
-import { makeFolder } from '../../runtime/process/make-folder.js';
+import { makeFolder } from '../../runtime/process/make-directory.js';
 import type { Volume } from '../../schemas/meta/object.js';
 import { VolumeError } from './pod-volumes.js';
 

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import type { Logger } from '../../runtime/process/logger.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
-import { joinKubeletFolder } from './csi/kubelet-folder.js';
+import { joinKubeletFolder } from './csi/kubelet-directory.js';
 import { createPodDirectory, publishVolume, removePodDirectory } from './csi/kubelet-pod-directories.js';
-import { Turns } from '../turns.js';
+import { KeyedMutex } from '../keyed-mutex.js';
 import { isOfDriver } from './driver-volumes.js';
 import type { VolumeSources } from './pod-volumes.js';
 
@@ -40,7 +40,7 @@ const PLUGINS = {
 
 export class PublishedVolumes {
   readonly #pods = new Map<string, PreparedPod>();
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   #isEnabled = false;
 
   constructor(private readonly options: PublishedVolumesOptions) {}

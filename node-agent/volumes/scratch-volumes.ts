@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { podShareOf } from '../../schemas/kinds/pod/pod-share.js';
+import { podCgroupResourcesOf } from '../../schemas/kinds/pod/pod-cgroup-resources.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import type { RootWork } from '../root-work/root-tasks.js';
@@ -36,7 +36,7 @@ export class ScratchVolumes {
 
   /** Never more than its pod may use at all. */
   #sizeInMemory(pod: Pod, sizeLimit: string | number | undefined): number | undefined {
-    const most = podShareOf(pod).memoryBytesMax || this.allocatable().memoryBytes;
+    const most = podCgroupResourcesOf(pod).memoryBytesMax || this.allocatable().memoryBytes;
     const wanted = sizeLimit === undefined ? 0 : valueOf(sizeLimit);
     const size = wanted > 0 && (most === 0 || wanted < most) ? wanted : most;
     return size > 0 ? size : undefined;

@@ -1,5 +1,5 @@
 /** PodVolumes without a disk: what a volume mentions must exist, and that is all. */
-import { SIMULATED_FOLDERS } from '../../schemas/kinds/storage/folder-volumes.js';
+import { SIMULATED_VOLUMES_PATH } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { ignoresMissingSecrets } from '../containers/simulated-secrets.js';
@@ -59,7 +59,7 @@ export class SimulatedVolumes implements PodVolumes {
   }
 
   async makeFolder({ volume }: VolumeDirectory): Promise<string> {
-    return `${SIMULATED_FOLDERS}/${volume}`;
+    return `${SIMULATED_VOLUMES_PATH}/${volume}`;
   }
 
   async removeFolder(): Promise<void> {}

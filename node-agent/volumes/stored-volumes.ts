@@ -3,7 +3,7 @@ import { mkdir, readlink, realpath, stat, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
-import { folderOfVolume, SIMULATED_FOLDERS } from '../../schemas/kinds/storage/folder-volumes.js';
+import { directoryOfVolume, SIMULATED_VOLUMES_PATH } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { PersistentVolume, Pod, Volume } from '../../schemas/meta/object.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { type DriverVolumes, isOfDriver } from './driver-volumes.js';
@@ -70,7 +70,7 @@ export class StoredVolumes {
     const { hostPath, local, volumeMode } = volume.spec;
     if (local) {
       if (volumeMode === 'Block') return deviceAt(local.path);
-      const simulated = local.path.startsWith(SIMULATED_FOLDERS) ? folderOfVolume(volume) : undefined;
+      const simulated = local.path.startsWith(SIMULATED_VOLUMES_PATH) ? directoryOfVolume(volume) : undefined;
       return simulated ? this.folders.make(simulated) : folderAt(local.path);
     }
     if (hostPath && volumeMode !== 'Block') {

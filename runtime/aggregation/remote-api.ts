@@ -27,7 +27,7 @@ export interface RemoteApi {
 }
 
 /** Returns undefined for a local APIService, which this server handles itself. */
-export function remoteApiOf({ spec, status }: ApiService): RemoteApi | undefined {
+export function parseRemoteApi({ spec, status }: ApiService): RemoteApi | undefined {
   if (!spec?.service) return undefined;
   const { group = '', version = '', caBundle = '', service } = spec;
   return {

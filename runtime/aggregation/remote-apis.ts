@@ -1,7 +1,7 @@
 /** The group versions served by extension API servers, kept in sync with the cluster's APIServices. */
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
-import { API_SERVICES, type RemoteApi, remoteApiOf } from './remote-api.js';
+import { API_SERVICES, type RemoteApi, parseRemoteApi } from './remote-api.js';
 
 export class RemoteApis {
   readonly #byName = new Map<ObjectKey, RemoteApi>();
@@ -50,7 +50,7 @@ export class RemoteApis {
   }
 
   #update(name: ObjectKey, object: KubeObject | undefined): void {
-    const [before, api] = [this.#byName.get(name), object && remoteApiOf(object)];
+    const [before, api] = [this.#byName.get(name), object && parseRemoteApi(object)];
     if (!before && !api) return;
     if (before) this.#byVersion.delete(before.apiVersion);
     this.#byName.delete(name);

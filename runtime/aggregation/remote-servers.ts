@@ -3,7 +3,7 @@ import type { Bus } from '../../bus/bus.js';
 import type { Random } from '../process/random.js';
 import type { Destination } from '../services/destination.js';
 import { resolveEndpoint } from '../services/endpoints.js';
-import { type HttpsAnswer, httpsCall, type TlsIdentity } from '../services/https-call.js';
+import { type HttpsResponse, httpsCall, type TlsIdentity } from '../services/https-call.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import { type RemoteApi, serverNameOf } from './remote-api.js';
 import { type RemoteUser, userHeaders } from './remote-user.js';
@@ -53,7 +53,7 @@ export class RemoteServers {
     user: RemoteUser,
     method: 'GET' | 'DELETE' = 'GET',
     timeoutMs = REQUEST_TIMEOUT_MS,
-  ): Promise<HttpsAnswer> {
+  ): Promise<HttpsResponse> {
     const { to, tls } = await this.serverOf(api);
     const url = `https://${serverNameOf(api)}:${api.service.port}${path}`;
     const headers = { ...userHeaders(user), accept: 'application/json' };

@@ -22,8 +22,8 @@ import { slotOf, slotsOf } from '../snapshots/slots.js';
 import {
   formatToken,
   type OwnerToken,
-  RaiseNeededError,
-  StoreAwayError,
+  GenerationBumpNeededError,
+  StoreUnavailableError,
   UnknownOutcomeError,
 } from '../snapshots/snapshot-store.js';
 import { AskRecords } from './ask-records.js';
@@ -324,7 +324,7 @@ function stopActivation({ actor, context }: Activation): void {
 function toStatusError(error: unknown): StatusError | undefined {
   if (error instanceof StatusError) return error;
   if (error instanceof UnknownOutcomeError) return new TimeoutError(error.message);
-  if (error instanceof StoreAwayError || error instanceof RaiseNeededError)
+  if (error instanceof StoreUnavailableError || error instanceof GenerationBumpNeededError)
     return new ServiceUnavailableError(error.message);
   return undefined;
 }

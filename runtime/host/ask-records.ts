@@ -49,7 +49,7 @@ export class AskRecords {
     this.#writtenRevisions.set(id, revision);
   }
 
-  /** Records a new request. The record is removed if the request fails; RefusedAsks remembers rejections. */
+  /** Records a new request. The record is removed if the request fails; RejectedAsks remembers rejections. */
   begin(id: string, answer: Promise<unknown>): void {
     const nowMs = this.clock.monotonic();
     if (nowMs > this.#committedUntilMs) this.#committed.clear();
@@ -79,7 +79,7 @@ export class AskRecords {
  * rejected request could be evaluated again and succeed. A request that crashed an actor is rejected without being
  * delivered for as long as it may be retried.
  */
-export class RefusedAsks {
+export class RejectedAsks {
   readonly #recent = new ExpiringMap<StatusError>(rejectionRetentionMs);
   readonly #crashing = new ExpiringMap<StatusError>(retentionMs);
 

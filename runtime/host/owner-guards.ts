@@ -22,7 +22,7 @@ const triesMax = 4;
  * guards, however long it is paused: a successor takes over after the owner check and writes its guards later still,
  * which makes the swap fail.
  */
-export async function setOwnersGuards(
+export async function setGuardsIfOwner(
   store: Pick<SnapshotStore, 'owner' | 'guard' | 'swapGuards'>,
   { type, name, token }: GuardOwner,
   guarded: string,

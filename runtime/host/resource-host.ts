@@ -21,35 +21,35 @@ import {
   type AskRecord,
   type LogEntry,
   type OwnerToken,
-  RaiseNeededError,
+  GenerationBumpNeededError,
   type SnapshotStore,
-  StoreAwayError,
+  StoreUnavailableError,
   UnknownOutcomeError,
 } from '../snapshots/snapshot-store.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import type { ActorStates } from './actor-states.js';
-import { AskRecords, RefusedAsks } from './ask-records.js';
+import { AskRecords, RejectedAsks } from './ask-records.js';
 import type { GroupCommit } from './group-commit.js';
 import { LiveResourceContext, MovedError, StaleStateError } from './live-resource-context.js';
 
 /** One version of an object. */
-export type SeenObject = Pick<CacheEntry, 'uid' | 'resourceVersion' | 'bytes' | 'object'>;
+export type ObjectVersion = Pick<CacheEntry, 'uid' | 'resourceVersion' | 'bytes' | 'object'>;
 
 /** What a resource actor's handler may use while it handles one message. */
 export interface ResourceContext {
   readonly definition: KindDefinition;
   readonly key: ObjectKey;
   /** The object as last committed. */
-  readonly current: SeenObject | undefined;
+  readonly current: ObjectVersion | undefined;
   /** If true, only the merged object is needed; it is validated later. */
   readonly isDraft?: boolean;
   /**
    * Replaces `current` with `next`; `managedFields` is JSON text. Throws a StatusError such as ConflictError, or
    * UnknownOutcomeError, which becomes a 504.
    */
-  put(next: KubeObject, managedFields: string, guards?: readonly Guard[]): Promise<SeenObject>;
+  put(next: KubeObject, managedFields: string, guards?: readonly Guard[]): Promise<ObjectVersion>;
   /** Deletes the object. Returns its last state with the resourceVersion of the deletion. */
-  remove(last: KubeObject, managedFields: string): Promise<SeenObject>;
+  remove(last: KubeObject, managedFields: string): Promise<ObjectVersion>;
   /**
    * Verifies, without writing, that this host still owns the shard and that the store holds `current`. Required before
    * any reply that depends on `current` but commits nothing.
@@ -124,13 +124,13 @@ const reloadsMax = 3;
 export class ResourceHost {
   /** Shards by type, indexed by slot. */
   readonly #served = new Map<string, (ServedShard | undefined)[]>();
-  readonly #rejected: RefusedAsks;
+  readonly #rejected: RejectedAsks;
   /** Failed invariants by address. The oldest entries are evicted. */
   readonly #failures = new Map<string, ActorFailures>();
   #pending = 0;
 
   constructor(private readonly dependencies: ResourceHostDependencies) {
-    this.#rejected = new RefusedAsks(dependencies.clock);
+    this.#rejected = new RejectedAsks(dependencies.clock);
   }
 
   /** The number of requests being handled. */
@@ -346,11 +346,11 @@ export class ResourceHost {
       return ask.id ? new AnswerLostError(`${ask.address}: the store did not respond`) : unknownOutcome(ask);
     }
     // Nothing was written. A request with an id is retried, because the store may be about to fail over.
-    if (error instanceof StoreAwayError)
+    if (error instanceof StoreUnavailableError)
       return ask.id
         ? new NoResponderError(`${ask.address}: the store is unavailable`)
         : new ServiceUnavailableError('the store is not responding');
-    if (error instanceof RaiseNeededError) {
+    if (error instanceof GenerationBumpNeededError) {
       this.#giveUpShard(shard, 'generation');
       return new MovedError(ask.address);
     }

@@ -22,7 +22,7 @@ export interface CustomType {
  * Returns `before` itself if nothing relevant has changed. The type has a storage version even before its CRD is
  * established.
  */
-export function customTypeOf(definition: CustomResourceDefinition, before?: CustomType): CustomType {
+export function deriveCustomType(definition: CustomResourceDefinition, before?: CustomType): CustomType {
   const { metadata, spec, status } = definition;
   const names = status?.acceptedNames?.kind ? status.acceptedNames : spec.names;
   const fingerprint = JSON.stringify([metadata.uid, metadata.generation, names]);

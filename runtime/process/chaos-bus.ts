@@ -53,7 +53,7 @@ export class ChaosBus extends ForwardingBus {
     const tell: EventHandler = (message, at) => {
       if (!isOver) handler(message, at);
     };
-    const subscription = this.bus.subscribe(subject, (message, at) => this.#heard(tell, message, at));
+    const subscription = this.bus.subscribe(subject, (message, at) => this.#received(tell, message, at));
     return {
       end: () => {
         isOver = true;
@@ -76,7 +76,7 @@ export class ChaosBus extends ForwardingBus {
     return this.bus.ask(subject, lessBudget(ask, lateMs), waitMs === undefined ? {} : { waitMs });
   }
 
-  #heard(tell: EventHandler, message: unknown, at: string): void {
+  #received(tell: EventHandler, message: unknown, at: string): void {
     const { isLost, isDoubled, delayMs } = this.faults.fate(at);
     if (isLost) return;
     if (delayMs === 0) tell(message, at);

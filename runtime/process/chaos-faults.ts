@@ -6,7 +6,7 @@ import type { Clock } from './clock.js';
 import type { Random } from './random.js';
 
 /** What happens to one message in one direction. */
-export interface Fate {
+export interface FaultOutcome {
   readonly isLost: boolean;
   readonly isDoubled: boolean;
   readonly delayMs: number;
@@ -18,7 +18,7 @@ interface Active {
   struck: number;
 }
 
-const untouched: Fate = { isLost: false, isDoubled: false, delayMs: 0 };
+const untouched: FaultOutcome = { isLost: false, isDoubled: false, delayMs: 0 };
 
 export class ChaosFaults {
   #active: Active[] = [];
@@ -58,13 +58,13 @@ export class ChaosFaults {
   }
 
   /** Makes one random draw for each active fault that matches the subject. */
-  fate(subject: string): Fate {
-    if (this.#active.length === 0 || isSpared(subject)) return untouched;
+  fate(subject: string): FaultOutcome {
+    if (this.#active.length === 0 || isExempt(subject)) return untouched;
     this.#prune();
     let [isLost, isDoubled, delayMs] = [false, false, 0];
     for (const active of this.#active) {
       const { effect, rate, delayMs: most, subject: pattern } = active.fault;
-      if (!names(pattern, subject) || this.random.next() >= rate) continue;
+      if (!matchesPattern(pattern, subject) || this.random.next() >= rate) continue;
       active.struck++;
       if (effect === 'drop') isLost = true;
       else if (effect === 'duplicate') isDoubled = true;
@@ -90,10 +90,11 @@ export class ChaosFaults {
   }
 }
 
-const names = (pattern: string, subject: string): boolean => pattern === '>' || matchesSubject(pattern, subject);
+const matchesPattern = (pattern: string, subject: string): boolean =>
+  pattern === '>' || matchesSubject(pattern, subject);
 
 /** Chaos and admin subjects are exempt, so that an operator can always inspect the cluster and remove faults. */
-function isSpared(subject: string): boolean {
+function isExempt(subject: string): boolean {
   return /^(chaos|admin)(\.|$)|\.chaos$/.test(subject);
 }
 

@@ -2,7 +2,7 @@
 import type { EventRecorder } from '../writes/resource-client.js';
 
 /** The fields of an object that an event refers to. */
-export interface Concerned {
+export interface InvolvedObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: {
@@ -20,7 +20,7 @@ export class ControllerEvents {
   ) {}
 
   /** Writes the event in the background and counts repeats. Never throws. */
-  record(object: Concerned, type: 'Normal' | 'Warning', reason: string, message: string): void {
+  record(object: InvolvedObject, type: 'Normal' | 'Warning', reason: string, message: string): void {
     const { apiVersion, kind, metadata } = object;
     const { namespace, name, uid, resourceVersion } = metadata;
     const involved = { apiVersion, kind, namespace, name, uid, resourceVersion };

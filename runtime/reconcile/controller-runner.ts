@@ -20,7 +20,7 @@ import { ControllerEvents } from './controller-events.js';
 import { FreshViews } from './fresh-views.js';
 import { WorkQueue } from './work-queue.js';
 
-export interface ControllerParts {
+export interface ControllerDependencies {
   /** Creates a client for `controller` that records the revisions it commits in `seen`. */
   readonly clientFor: (controller: string, seen?: RevisionsSeen) => ResourceClient;
   readonly caches: ResourceCaches;
@@ -38,7 +38,7 @@ export class ControllerRunner {
   readonly #queue: WorkQueue;
   readonly #failures = new Map<ObjectKey, number>();
   readonly #ownWrites = new Map<ObjectKey, RevisionsSeen>();
-  readonly #ends: (() => void)[] = [];
+  readonly #cleanups: (() => void)[] = [];
   readonly #views: FreshViews;
   /** The sum of the views' store generations when all views were last refreshed together. */
   #settledAt = -1;
@@ -48,7 +48,7 @@ export class ControllerRunner {
 
   constructor(
     readonly controller: Controller,
-    private readonly parts: ControllerParts,
+    private readonly parts: ControllerDependencies,
   ) {
     this.#views = new FreshViews(parts.views);
     this.#queue = new WorkQueue(parts.clock, parts.turn, controller.concurrency, (key) => this.#run(key));
@@ -91,7 +91,7 @@ export class ControllerRunner {
   /** Runs in progress stop at their next request: their data may be stale, and the shard's next owner is active. */
   stop(): void {
     this.#isStopped = true;
-    for (const end of this.#ends) end();
+    for (const end of this.#cleanups) end();
     this.#queue.stop();
     this.controller.stop?.();
   }
@@ -101,7 +101,7 @@ export class ControllerRunner {
       if (item !== undefined) for (const named of keys(item, key)) this.#queue.add(named);
     };
     for (const [key, item] of view.all()) name(item, key);
-    this.#ends.push(
+    this.#cleanups.push(
       view.onChange(({ key, before, after }) => {
         name(before, key);
         name(after, key);
@@ -113,7 +113,7 @@ export class ControllerRunner {
     const end = view.onChange((change) => {
       for (const key of keys(change)) this.#queue.add(key);
     });
-    this.#ends.push(end);
+    this.#cleanups.push(end);
   }
 
   readonly #whileOurs = (asks: Asks): Asks => ({

@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
 import type { BusStream } from '../../bus/stream.js';
-import { duplexOf } from '../../bus/stream-duplex.js';
+import { toDuplex } from '../../bus/stream-duplex.js';
 import { nodeStreamSubject } from '../../bus/subjects.js';
 import { InternalError } from '../../schemas/errors.js';
 import { type StreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
@@ -32,7 +32,7 @@ export async function openNodeStream(bus: Pick<Bus, 'openStream'>, node: string,
 /** Connects to the destination. Later connection errors are emitted by the Duplex. */
 export async function connectTo(bus: Pick<Bus, 'openStream'>, to: Destination): Promise<Duplex> {
   if (!('node' in to)) return dial(to.address, to.port);
-  return duplexOf(await openNodeStream(bus, to.node, to.open), streamChannel.data);
+  return toDuplex(await openNodeStream(bus, to.node, to.open), streamChannel.data);
 }
 
 function dial(host: string, port: number): Promise<Socket> {

@@ -71,19 +71,22 @@ function selectPodEndpoints({ metadata, spec }: Service, port: ServicePort, pods
 }
 
 /** Returns the destination for a pod's port, or undefined if the pod is not bound to a node. */
-export function podPort({ object, namespace = '', name, uid }: CacheEntry, port: number): Destination | undefined {
+export function podDestination(
+  { object, namespace = '', name, uid }: CacheEntry,
+  port: number,
+): Destination | undefined {
   const { nodeName } = (object as Pod).spec;
   return nodeName ? { node: nodeName, open: { kind: 'portForward', namespace, pod: name, uid, port } } : undefined;
 }
 
 /** Resolves a Service to one randomly chosen endpoint. Throws an Error that says what is missing. */
-export const resolveEndpoint = async (...args: Parameters<typeof waysTo>): Promise<Destination> =>
-  (await waysTo(...args))[0];
+export const resolveEndpoint = async (...args: Parameters<typeof resolveEndpoints>): Promise<Destination> =>
+  (await resolveEndpoints(...args))[0];
 
 /**
  * Resolves a Service to all its ready endpoints, starting at a random one. Throws an Error that says what is missing.
  */
-export async function waysTo(
+export async function resolveEndpoints(
   { namespace, name, port }: ServiceReference,
   caches: ResourceCaches,
   random: Pick<Random, 'next'>,
@@ -95,7 +98,7 @@ export async function waysTo(
   const served = spec?.ports?.find((one) => one.port === port);
   if (!served) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const endpoints = await endpointsOf(service, served, (type) => caches.of(type));
-  const destinations = endpoints.flatMap((one) => (one.pod ? (podPort(one.pod, one.port) ?? []) : one));
+  const destinations = endpoints.flatMap((one) => (one.pod ? (podDestination(one.pod, one.port) ?? []) : one));
   const chosen = Math.floor(random.next() * destinations.length);
   const [first, ...others] = [...destinations.slice(chosen), ...destinations.slice(0, chosen)];
   if (!first) throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);

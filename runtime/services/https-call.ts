@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import { connect as tlsConnect, type ConnectionOptions } from 'node:tls';
 import type { Bus } from '../../bus/bus.js';
 import { connectTo, type Destination } from './destination.js';
-import type { KeptConnections } from './kept-connections.js';
+import type { ConnectionPool } from './connection-pool.js';
 import { parseRequestUrl } from './request-url.js';
 
 /** PEM-encoded TLS settings for both sides. If `ca` is absent, the system's root CAs are used. */
@@ -23,7 +23,7 @@ export interface HttpsCall {
   /** Fallbacks that are tried in order if connecting to `to` fails. */
   readonly others?: readonly Destination[] | undefined;
   /** The connection pool. With a pool, the request must be safe to retry. Without one, it uses a new connection. */
-  readonly kept?: KeptConnections;
+  readonly kept?: ConnectionPool;
   readonly tls: TlsIdentity;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: Uint8Array;
@@ -32,7 +32,7 @@ export interface HttpsCall {
   readonly answerBytesMax?: number;
 }
 
-export interface HttpsAnswer {
+export interface HttpsResponse {
   readonly status: number;
   readonly body: Buffer;
 }
@@ -44,45 +44,49 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 class UnansweredError extends Error {}
 
 /** Rejects with an Error worded like those of Go's HTTP client, which Kubernetes users recognize. */
-export async function httpsCall(bus: Pick<Bus, 'openStream'>, call: HttpsCall): Promise<HttpsAnswer> {
+export async function httpsCall(bus: Pick<Bus, 'openStream'>, call: HttpsCall): Promise<HttpsResponse> {
   const late = AbortSignal.timeout(call.timeoutMs);
   try {
-    return await answerAt(call.to, call.others ?? [], { bus, call, late });
+    return await requestWithFallbacks(call.to, call.others ?? [], { bus, call, late });
   } catch (error) {
     const verb = call.method[0] + call.method.slice(1).toLowerCase();
-    throw new Error(`${verb} "${call.url}": ${wordsOf(error as Error)}`);
+    throw new Error(`${verb} "${call.url}": ${describeError(error as Error)}`);
   }
 }
 
-interface Calling {
+interface CallContext {
   readonly bus: Pick<Bus, 'openStream'>;
   readonly call: HttpsCall;
   readonly late: AbortSignal;
 }
 
-async function answerAt(to: Destination, others: readonly Destination[], calling: Calling): Promise<HttpsAnswer> {
+async function requestWithFallbacks(
+  to: Destination,
+  others: readonly Destination[],
+  calling: CallContext,
+): Promise<HttpsResponse> {
   const { call, late } = calling;
   const { scheme, host } = parseRequestUrl(call.url);
   const key = JSON.stringify([to, scheme, host, call.tls]);
   const idle = call.kept?.take(key);
   try {
-    if (idle) return await answerOf(idle, key, call, late);
+    if (idle) return await sendRequest(idle, key, call, late);
   } catch (error) {
     call.kept?.closeAll(key);
     // The server may have closed the idle connection just as the request was sent.
     if (!(error instanceof UnansweredError)) throw error;
   }
   const [next, ...rest] = others;
-  return opened(to, calling).then(
-    (socket) => answerOf(socket, key, call, late),
-    (error: unknown) => (next && !late.aborted ? answerAt(next, rest, calling) : Promise.reject(error)),
+  return openConnection(to, calling).then(
+    (socket) => sendRequest(socket, key, call, late),
+    (error: unknown) => (next && !late.aborted ? requestWithFallbacks(next, rest, calling) : Promise.reject(error)),
   );
 }
 
 /**
  * Connects and waits for the TLS handshake. Through a node's agent, a pod's refusal shows only during the handshake.
  */
-async function opened(to: Destination, { bus, call, late }: Calling): Promise<Duplex> {
+async function openConnection(to: Destination, { bus, call, late }: CallContext): Promise<Duplex> {
   const { hostname, scheme } = parseRequestUrl(call.url);
   const name = hostname.replace(/%.*/, ''); // A certificate does not name the zone of an IPv6 address.
   const servername = isIP(name) ? '' : name; // SNI does not allow IP addresses.
@@ -112,7 +116,7 @@ function connectedBefore(late: AbortSignal, connecting: Promise<Duplex>): Promis
   });
 }
 
-function answerOf(socket: Duplex, key: string, call: HttpsCall, signal: AbortSignal): Promise<HttpsAnswer> {
+function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: AbortSignal): Promise<HttpsResponse> {
   const { method, url, headers, body, kept, answerBytesMax = ANSWER_BYTES_MAX } = call;
   return new Promise((resolve, reject) => {
     const { host, target } = parseRequestUrl(url);
@@ -131,7 +135,7 @@ function answerOf(socket: Duplex, key: string, call: HttpsCall, signal: AbortSig
     if (kept) socket.once('free', () => kept.keep(key, socket));
     sent.on('error', (error) => {
       socket.destroy();
-      reject(isAnswered || signal.aborted ? error : new UnansweredError(wordsOf(error)));
+      reject(isAnswered || signal.aborted ? error : new UnansweredError(describeError(error)));
     });
     sent.on('response', (response) => {
       isAnswered = true;
@@ -152,17 +156,13 @@ function answerOf(socket: Duplex, key: string, call: HttpsCall, signal: AbortSig
   });
 }
 
-const unknownAuthority = [
-  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
-  'SELF_SIGNED_CERT_IN_CHAIN',
-  'DEPTH_ZERO_SELF_SIGNED_CERT',
-];
+const unknownCaCodes = ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'SELF_SIGNED_CERT_IN_CHAIN', 'DEPTH_ZERO_SELF_SIGNED_CERT'];
 
-function wordsOf(error: Error & { code?: string; address?: string; port?: number }): string {
+function describeError(error: Error & { code?: string; address?: string; port?: number }): string {
   const { code = '', address, port, name, message } = error;
   if (code === 'ECONNREFUSED') return `dial tcp ${address}:${port}: connect: connection refused`;
   if (name === 'TimeoutError' || name === 'AbortError') return 'context deadline exceeded';
-  if (unknownAuthority.includes(code))
+  if (unknownCaCodes.includes(code))
     return 'tls: failed to verify certificate: x509: certificate signed by unknown authority';
   return message;
 }

@@ -32,6 +32,6 @@ export interface HostLeases {
  * Formats an incarnation as `<host>~<random>`: the host's stable name, by which it is ranked for shards, and a random
  * part that changes with each lease.
  */
-export function incarnationOf(host: string, random: string): string {
+export function formatIncarnation(host: string, random: string): string {
   return `${host}~${random}`;
 }

@@ -15,7 +15,7 @@ import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import { hostOf } from '../snapshots/incarnation.js';
 import { BusProbe } from './bus-probe.js';
-import { type HostLeases, incarnationOf } from './host-leases.js';
+import { type HostLeases, formatIncarnation } from './host-leases.js';
 
 export interface HostMembershipDependencies {
   readonly leases: HostLeases;
@@ -233,7 +233,7 @@ export class HostMembership {
   }
 
   async #acquireLease(): Promise<void> {
-    const incarnation = incarnationOf(this.host, Buffer.from(this.dependencies.random.bytes(8)).toString('hex'));
+    const incarnation = formatIncarnation(this.host, Buffer.from(this.dependencies.random.bytes(8)).toString('hex'));
     const sentMs = this.dependencies.clock.monotonic();
     await this.dependencies.leases.acquire(incarnation, limits.leaseTtlMs);
     if (this.#isStopped) {

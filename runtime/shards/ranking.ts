@@ -21,7 +21,7 @@ interface HomeDeclaration {
 }
 
 /** Collects the homes that actors and controllers declare. */
-export function homesOf(
+export function collectHomes(
   actors: Iterable<HomeDeclaration>,
   controllers: Iterable<{ readonly name: string; readonly home?: string | undefined }>,
 ): Homes {

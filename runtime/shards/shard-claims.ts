@@ -7,7 +7,7 @@
  * Safety depends only on the swap and the token. Everything else affects only how soon and how often shards move.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
-import { hostsSubject, raiseSubject } from '../../bus/subjects.js';
+import { hostsSubject, generationBumpSubject } from '../../bus/subjects.js';
 import { hosts as limits } from '../../schemas/limits.js';
 import type { GenerationBumpMessage } from '../../schemas/messages/changes.js';
 import type { HostMessage, ShardName } from '../../schemas/messages/hosts.js';
@@ -16,10 +16,10 @@ import type { Logger } from '../process/logger.js';
 import { sameToken } from '../snapshots/claims.js';
 import {
   type OwnerToken,
-  RaiseNeededError,
+  GenerationBumpNeededError,
   type RecordedOwner,
   type SnapshotStore,
-  StoreAwayError,
+  StoreUnavailableError,
   UnknownOutcomeError,
 } from '../snapshots/snapshot-store.js';
 import { slotsOf } from '../snapshots/slots.js';
@@ -55,11 +55,11 @@ export class ShardClaims {
   /** Timers for the round after the grace period, and for the retry after a failure. */
   #graceTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
-  #raiseDue = false;
+  #isBumpDue = false;
   /** The store has just recovered and may be a different server. This is checked first, to avoid many failed claims. */
   #hasStoreRecovered = false;
   #startedMs = 0;
-  #raisedMs = Number.NEGATIVE_INFINITY;
+  #bumpedMs = Number.NEGATIVE_INFINITY;
   /** The position in the list of owned shards at which verification continues. */
   #verifyCursor = 0;
   #isRunning = false;
@@ -95,7 +95,7 @@ export class ShardClaims {
     membership.onRound(() => this.requestRound());
     this.#subscriptions.push(
       bus.subscribe(hostsSubject, (message) => this.#handleMessage(message as HostMessage)),
-      bus.subscribe(raiseSubject, (message) => this.#handleRaiseRequest(message as GenerationBumpMessage)),
+      bus.subscribe(generationBumpSubject, (message) => this.#handleBumpRequest(message as GenerationBumpMessage)),
     );
     this.requestRound();
   }
@@ -116,9 +116,9 @@ export class ShardClaims {
 
   /** Requests a generation bump, because the store is not the recorded server process. Idempotent. */
   raise(): void {
-    this.#raiseDue = true;
+    this.#isBumpDue = true;
     // If a bump has just run without helping, wait for the next renewal.
-    if (this.dependencies.clock.monotonic() - this.#raisedMs >= limits.renewIntervalMs) this.requestRound();
+    if (this.dependencies.clock.monotonic() - this.#bumpedMs >= limits.renewIntervalMs) this.requestRound();
   }
 
   /** Schedules a round. Calls during a round are coalesced into one more. */
@@ -142,9 +142,9 @@ export class ShardClaims {
 
   /** Retries a failed round soon, or immediately if it only lacked a generation bump. */
   #handleFailure(error: Error): void {
-    const isRaiseMissing = error instanceof RaiseNeededError && !this.#raiseDue;
-    this.#raiseDue ||= error instanceof RaiseNeededError;
-    this.#isDue = isRaiseMissing && this.#mayRaise();
+    const isRaiseMissing = error instanceof GenerationBumpNeededError && !this.#isBumpDue;
+    this.#isBumpDue ||= error instanceof GenerationBumpNeededError;
+    this.#isDue = isRaiseMissing && this.#mayBump();
     if (isRaiseMissing) return;
     this.dependencies.logger.warn({ error: error.message }, 'failed to claim shards; retrying');
     this.#startGracePeriod();
@@ -164,7 +164,7 @@ export class ShardClaims {
     this.#refreshTypes();
     if (!membership.mayAct() || membership.isLeaving) return;
     if (this.#hasStoreRecovered) await this.#checkStoreIdentity();
-    if (this.#raiseDue && this.#mayRaise()) await this.#raise();
+    if (this.#isBumpDue && this.#mayBump()) await this.#bumpGeneration();
     await this.#verify();
     const incarnation = membership.incarnation;
     const wanted = this.#findWantedSlots();
@@ -182,7 +182,7 @@ export class ShardClaims {
 
   async #checkStoreIdentity(): Promise<void> {
     const newest = await this.dependencies.store.newest([...this.#servers.keys()]);
-    this.#raiseDue ||= [...newest.values()].some(({ raiseDue }) => raiseDue);
+    this.#isBumpDue ||= [...newest.values()].some(({ raiseDue }) => raiseDue);
     this.#hasStoreRecovered = false;
   }
 
@@ -228,7 +228,7 @@ export class ShardClaims {
     try {
       return await this.dependencies.store.owner(type, slot);
     } catch (error) {
-      if (error instanceof StoreAwayError || error instanceof UnknownOutcomeError) return undefined;
+      if (error instanceof StoreUnavailableError || error instanceof UnknownOutcomeError) return undefined;
       throw error;
     }
   }
@@ -298,7 +298,7 @@ export class ShardClaims {
 
   #handleLost(type: string, slot: number, reason: LossReason): void {
     this.#servers.get(type)?.drop(type, slot);
-    if (reason === 'generation') this.#raiseDue = true;
+    if (reason === 'generation') this.#isBumpDue = true;
     if (reason !== 'lease') this.requestRound();
   }
 
@@ -306,20 +306,20 @@ export class ShardClaims {
    * A store generation must never be reused, even if the store has lost it. A host that has just started therefore
    * waits for the others to announce the highest one.
    */
-  #mayRaise(): boolean {
+  #mayBump(): boolean {
     const { membership, clock } = this.dependencies;
     const isAlone = membership.eligibleHosts().every((host) => host === membership.host);
     return isAlone || clock.monotonic() - this.#startedMs >= 2 * limits.renewIntervalMs;
   }
 
   /** Bumps the store generation, which voids all earlier claims, and drops the shards that this affects. */
-  async #raise(): Promise<void> {
+  async #bumpGeneration(): Promise<void> {
     const { store, shards, membership } = this.dependencies;
     const types = [...this.#servers.keys()];
     await store.raise(types, membership.seenGeneration);
     this.dependencies.logger.debug({ host: membership.host }, 'bumped the store generation of all types');
-    this.#raiseDue = false;
-    this.#raisedMs = this.dependencies.clock.monotonic();
+    this.#isBumpDue = false;
+    this.#bumpedMs = this.dependencies.clock.monotonic();
     const newest = await store.newest(types);
     for (const { storeGeneration } of newest.values()) this.#recordGeneration(storeGeneration);
     membership.announce();
@@ -336,7 +336,7 @@ export class ShardClaims {
   }
 
   /** Handles a reader's request for a generation bump. The reader may have seen a generation that no host remembers. */
-  #handleRaiseRequest({ storeGeneration }: GenerationBumpMessage): void {
+  #handleBumpRequest({ storeGeneration }: GenerationBumpMessage): void {
     this.#recordGeneration(storeGeneration);
     this.raise();
   }

@@ -52,7 +52,7 @@ const allOfType = (kind: number, typeId: number): KeyRange => ({
   end: typed(kind, typeId + 1, 0),
 });
 
-export const lifeKey = (incarnation: string) => named(INCARNATION, incarnation);
+export const incarnationKey = (incarnation: string) => named(INCARNATION, incarnation);
 export const recordKey = (name: string) => named(RECORD, name);
 export const typeKey = (typeId: number) => typed(TYPE, typeId, 0);
 export const claimsKey = (typeId: number) => typed(CLAIMS, typeId, 0);
@@ -61,7 +61,7 @@ export const snapshotKey = (typeId: number, key: string) => typedNamed(SNAPSHOT,
 export const logKey = (typeId: number, firstRevision: number) => typedRevision(LOG, typeId, firstRevision);
 export const asksKey = (typeId: number, firstRevision: number) => typedRevision(ASKS, typeId, firstRevision);
 
-export const LIVES = all(INCARNATION);
+export const INCARNATIONS = all(INCARNATION);
 export const RECORDS = all(RECORD);
 export const TYPES = all(TYPE);
 export const ALL_GUARDS = all(GUARD);

@@ -3,19 +3,29 @@ import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statfsSync } f
 import { join } from 'node:path';
 import { open as openLmdb, type RootDatabaseOptionsWithPath } from 'lmdb';
 import type { Clock } from '../process/clock.js';
-import { makeFolder } from '../process/make-folder.js';
+import { makeFolder } from '../process/make-directory.js';
 import { flushAncestorsSync } from '../process/sync-directory.js';
 import { Claims } from './claims.js';
 import { checkDataFile } from './data-file-check.js';
-import { type FolderLock, lockFolder } from './folder-lock.js';
-import { ALL_GUARDS, claimsKey, FORMAT_KEY, LIVES, lifeKey, nameOf, TYPES, typeIdOf, typeKey } from './lmdb-keys.js';
+import { type DirectoryLock, lockDirectory } from './directory-lock.js';
+import {
+  ALL_GUARDS,
+  claimsKey,
+  FORMAT_KEY,
+  INCARNATIONS,
+  incarnationKey,
+  nameOf,
+  TYPES,
+  typeIdOf,
+  typeKey,
+} from './lmdb-keys.js';
 import { type ClaimsRecord, LmdbType, type TypeRecord } from './lmdb-type.js';
 import type { Database } from './lmdb-writer.js';
-import { refuseUnsafeFileSystem } from './mount-check.js';
+import { assertSafeFileSystem } from './mount-check.js';
 import { StoreUnusableError, type StoreType } from './snapshot-store.js';
 import type { StoreLimits } from './store-limits.js';
-import { noteGeneration, seenGeneration } from './seen-generation.js';
-import { endsWithGeneration, TypeLedger } from './type-ledger.js';
+import { writeSeenGeneration, readSeenGeneration } from './seen-generation.js';
+import { isGenerationScoped, TypeLedger } from './type-ledger.js';
 
 export interface OpenOptions {
   /** Made if absent. Holds data.mdb, LMDB's lock.mdb and our lock. */
@@ -52,12 +62,12 @@ const CLEAN = Buffer.from('clean');
 
 /** Throws StoreUnusableError; what it refuses is left byte for byte. */
 export async function openFile(options: OpenOptions & { limits: StoreLimits }): Promise<OpenedFile> {
-  const folder = prepareFolder(options.directory);
-  refuseFullDisk(folder, options.limits.freeDiskForStartMin);
-  const lock = await lockFolder(folder);
+  const folder = prepareDirectory(options.directory);
+  assertDiskSpace(folder, options.limits.freeDiskForStartMin);
+  const lock = await lockDirectory(folder);
   try {
     const path = join(folder, DATA_FILE);
-    if (existsSync(path)) refuseFormat(path, checkDataFile(path));
+    if (existsSync(path)) assertSupportedFormat(path, checkDataFile(path));
     else await create(folder);
     flushAncestorsSync(folder);
     return { path, ...(await begin(openDatabase(folder, options.noFlushWait), options, lock)) };
@@ -67,20 +77,20 @@ export async function openFile(options: OpenOptions & { limits: StoreLimits }): 
   }
 }
 
-function prepareFolder(directory: string): string {
+function prepareDirectory(directory: string): string {
   try {
     makeFolder(directory, 0o700);
   } catch (error) {
     throw new StoreUnusableError(`cannot use ${directory} as the data directory: ${(error as Error).message}`);
   }
   const folder = realpathSync(directory);
-  refuseUnsafeFileSystem(folder);
+  assertSafeFileSystem(folder);
   return folder;
 }
 
 const megabytes = (bytes: number): number => Math.round(bytes / 1_000_000);
 
-function refuseFullDisk(folder: string, freeMin: number): void {
+function assertDiskSpace(folder: string, freeMin: number): void {
   const { bavail, bsize } = statfsSync(folder);
   if (bavail * bsize >= freeMin) return;
   throw new StoreUnusableError(
@@ -88,7 +98,7 @@ function refuseFullDisk(folder: string, freeMin: number): void {
   );
 }
 
-function refuseFormat(path: string, value: Buffer): void {
+function assertSupportedFormat(path: string, value: Buffer): void {
   const [, found] = /^troupe (\d+)$/.exec(value.toString('latin1')) ?? [];
   if (found === undefined) {
     throw new StoreUnusableError(
@@ -144,21 +154,21 @@ async function writeFlushed(db: Database, fill: () => void): Promise<void> {
 async function begin(
   db: Database,
   options: OpenOptions & { limits: StoreLimits },
-  lock: FolderLock,
+  lock: DirectoryLock,
 ): Promise<Omit<OpenedFile, 'path'>> {
   const { incarnation } = options;
-  const lives = [...db.getRange(LIVES)];
+  const lives = [...db.getRange(INCARNATIONS)];
   const types = readTypes(db, options.limits);
-  const key = lifeKey(incarnation);
-  const raised = [seenGeneration(options.generationFile), options.clock.now()] as const;
+  const key = incarnationKey(incarnation);
+  const raised = [readSeenGeneration(options.generationFile), options.clock.now()] as const;
   await writeFlushed(db, () => {
     for (const life of lives) void db.remove(life.key);
     void db.put(key, Buffer.from('open'));
-    if (lives.length > 0) raiseAll(db, types, raised);
+    if (lives.length > 0) bumpAllGenerations(db, types, raised);
   });
   const late = new TypeLedger(options.limits); // As a type that is new in this life begins.
   if (lives.length > 0) late.raise(...raised);
-  noteGeneration(options.generationFile, Math.max(...[late, ...ledgersOf(types)].map(generationOf)));
+  writeSeenGeneration(options.generationFile, Math.max(...[late, ...ledgersOf(types)].map(generationOf)));
   db.resetReadTxn();
   return {
     db,
@@ -198,12 +208,12 @@ const ledgersOf = (types: ReadonlyMap<StoreType, LmdbType>) => Array.from(types.
 const generationOf = ({ storeGeneration }: TypeLedger): number => storeGeneration;
 
 /** Every later life begins a generation of every type: the disk may have lost a tail, or be an older copy. */
-function raiseAll(db: Database, types: ReadonlyMap<StoreType, LmdbType>, raised: OpenedFile['raised']): void {
+function bumpAllGenerations(db: Database, types: ReadonlyMap<StoreType, LmdbType>, raised: OpenedFile['raised']): void {
   for (const type of types.values()) {
     type.ledger.raise(...raised);
     void db.put(typeKey(type.id), type.record());
     void db.put(claimsKey(type.id), type.claimsRecord());
   }
   const guards = Array.from(db.getRange(ALL_GUARDS), ({ key }) => key); // Read whole before the removals move its pages.
-  for (const key of guards) if (endsWithGeneration(nameOf(key))) void db.remove(key);
+  for (const key of guards) if (isGenerationScoped(nameOf(key))) void db.remove(key);
 }

@@ -21,7 +21,7 @@ import {
   type OwnerToken,
   type PastRead,
   type SnapshotStore,
-  StoreAwayError,
+  StoreUnavailableError,
   type StoredSnapshot,
   type StoreType,
   UnknownOutcomeError,
@@ -361,7 +361,7 @@ export class LmdbStore implements SnapshotStore {
   /** Yields to the event loop first, because a list may need many reads and must not block other requests. */
   async readPast(type: StoreType, at: number, from: number, entriesMax: number): Promise<PastRead> {
     await new Promise<void>((resolve) => this.#turn.afterThisTurn(resolve));
-    if (this.#closed) throw new StoreAwayError('the store is closed');
+    if (this.#closed) throw new StoreUnavailableError('the store is closed');
     return this.#types.get(type)?.readPast(at, from, entriesMax) ?? { kind: 'states', states: [], upTo: undefined };
   }
 
@@ -402,13 +402,13 @@ export class LmdbStore implements SnapshotStore {
   keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
     let kept = this.#pendingRecords.get(name);
     if (!kept) {
-      kept = this.#keep(name, bytes).finally(() => this.#pendingRecords.delete(name));
+      kept = this.#putIfAbsent(name, bytes).finally(() => this.#pendingRecords.delete(name));
       this.#pendingRecords.set(name, kept);
     }
     return kept;
   }
 
-  async #keep(name: string, bytes: Uint8Array): Promise<Uint8Array> {
+  async #putIfAbsent(name: string, bytes: Uint8Array): Promise<Uint8Array> {
     const kept = await this.getRecord(name);
     if (kept) return kept;
     await this.putRecord(name, bytes);

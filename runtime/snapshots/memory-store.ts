@@ -21,7 +21,7 @@ import {
   type StoreType,
   UnknownOutcomeError,
 } from './snapshot-store.js';
-import { type BatchFate, NO_FAULTS, type StoreFaults } from './store-faults.js';
+import { type BatchOutcome, NO_FAULTS, type StoreFaults } from './store-faults.js';
 import { STORE_LIMITS, type StoreLimits } from './store-limits.js';
 import { type Accepted, type Decision, TypeLedger } from './type-ledger.js';
 
@@ -57,7 +57,7 @@ export class MemoryStore implements SnapshotStore {
   #ledgers = new Map<StoreType, TypeLedger>();
   #runId: string;
   /** The types that may be written since the last restart, because their generation was bumped or they are new. */
-  #raised = new Set<StoreType>();
+  #bumped = new Set<StoreType>();
   #fresh = true;
   #crashes = 0;
 
@@ -86,9 +86,9 @@ export class MemoryStore implements SnapshotStore {
     this.crash();
     this.#runId = incarnation;
     this.#fresh = false;
-    this.#raised = new Set();
+    this.#bumped = new Set();
     this.#ledgers = new Map([...this.#durable].map(([type, durable]) => [type, durable.ledger()]));
-    if (raised) for (const type of this.#ledgers.keys()) this.#raise(type, 0)();
+    if (raised) for (const type of this.#ledgers.keys()) this.#bumpGeneration(type, 0)();
   }
 
   /** Returns a copy of the durable state. */
@@ -116,7 +116,7 @@ export class MemoryStore implements SnapshotStore {
     });
   }
 
-  async #commitUnanswered(batches: Batches, fate: BatchFate & { kind: 'unknown' }): Promise<Outcomes> {
+  async #commitUnanswered(batches: Batches, fate: BatchOutcome & { kind: 'unknown' }): Promise<Outcomes> {
     const crashes = this.#crashes;
     const takeEffect = () => {
       if (crashes === this.#crashes) this.#decide(batches, false, 0, () => {});
@@ -158,7 +158,7 @@ export class MemoryStore implements SnapshotStore {
 
   /** A new type needs no generation bump, because it had nothing to lose. */
   #mayWrite(type: StoreType): boolean {
-    return this.#fresh || this.#raised.has(type) || !this.#durable.has(type);
+    return this.#fresh || this.#bumped.has(type) || !this.#durable.has(type);
   }
 
   async owner(type: StoreType, slot: number) {
@@ -181,7 +181,7 @@ export class MemoryStore implements SnapshotStore {
     const granted = ledger.claims.claim(slots, incarnation, ledger.storeGeneration, seen);
     const durable = this.#durableOf(type);
     const marker = ledger.revision === 0 ? [ledger.marker()] : [];
-    this.#raised.add(type);
+    this.#bumped.add(type);
     const copy = durable.copyFences(ledger);
     await this.#flushed('claim', () => {
       copy();
@@ -279,16 +279,16 @@ export class MemoryStore implements SnapshotStore {
 
   async raise(types: readonly StoreType[], seenGeneration: number): Promise<void> {
     const due = types.filter((type) => !this.#mayWrite(type));
-    const copies = due.map((type) => this.#raise(type, seenGeneration));
+    const copies = due.map((type) => this.#bumpGeneration(type, seenGeneration));
     await this.#flushed('raise', () => {
       for (const copy of copies) copy();
     });
   }
 
-  #raise(type: StoreType, seenGeneration: number): () => void {
+  #bumpGeneration(type: StoreType, seenGeneration: number): () => void {
     const ledger = this.#ledgerOf(type);
     ledger.raise(seenGeneration, this.#clock.now());
-    this.#raised.add(type);
+    this.#bumped.add(type);
     return this.#durableOf(type).copyFences(ledger);
   }
 

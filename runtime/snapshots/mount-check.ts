@@ -33,7 +33,7 @@ const isWithin = (path: string, directory: string) =>
   directory === '/' || path === directory || (directory !== '' && path.startsWith(`${directory}/`));
 
 /** Throws StoreUnusableError if the directory is on such a file system. Does nothing if /proc is unavailable. */
-export function refuseUnsafeFileSystem(directory: string): void {
+export function assertSafeFileSystem(directory: string): void {
   let mountinfo = '';
   try {
     mountinfo = readFileSync('/proc/self/mountinfo', 'utf8');

@@ -10,10 +10,10 @@ import { slotsOf } from './slots.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, HEAD_MARK, TRIM } from './redis/commit-script.js';
 import { LogShares } from './redis/log-shares.js';
 import { MemoryWatch } from './redis/memory-watch.js';
-import { CLAIM, RAISE, RELEASE, SET_GUARDS, SWAP_GUARDS } from './redis/ownership-scripts.js';
+import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS, SWAP_GUARDS } from './redis/ownership-scripts.js';
 import { OwnerReads } from './redis/owner-reads.js';
 import { READ_ASKS, READ_LOG, READ_PAST } from './redis/read-scripts.js';
-import { ADD_TYPE, KEEP_RECORD, PUT_RECORD } from './redis/record-scripts.js';
+import { ADD_TYPE, PUT_RECORD_IF_ABSENT, PUT_RECORD } from './redis/record-scripts.js';
 import { BUCKETS, bucketKey, clusterTag, typeTag } from './redis/redis-keys.js';
 import type { LinkEvent, RedisLink } from './redis/redis-link.js';
 import { RedisLinks } from './redis/redis-links.js';
@@ -44,7 +44,7 @@ import {
   type Newest,
   type OwnerToken,
   type PastRead,
-  RaiseNeededError,
+  GenerationBumpNeededError,
   type RecordedOwner,
   type SnapshotStore,
   type StoredSnapshot,
@@ -229,12 +229,12 @@ export class RedisStore implements SnapshotStore {
     await this.#runReplicated(await this.#writer(), RELEASE, this.#tag(type), [incarnation, ...slots]);
   }
 
-  /** Throws RaiseNeededError. */
+  /** Throws GenerationBumpNeededError. */
   async setGuards(type: StoreType, guards: ReadonlyMap<string, string | null>): Promise<void> {
-    if ((await this.#write(SET_GUARDS, this.#tag(type), guardArguments(guards))) === 1) throw raiseNeeded(type);
+    if ((await this.#write(SET_GUARDS, this.#tag(type), guardArguments(guards))) === 1) throw bumpNeededError(type);
   }
 
-  /** Throws RaiseNeededError. */
+  /** Throws GenerationBumpNeededError. */
   async swapGuards(
     type: StoreType,
     guards: ReadonlyMap<string, string | null>,
@@ -242,7 +242,7 @@ export class RedisStore implements SnapshotStore {
   ): Promise<boolean> {
     const args = [seen.size, ...guardArguments(seen), ...guardArguments(guards)];
     const answer = await this.#write(SWAP_GUARDS, this.#tag(type), args);
-    if (answer === 1) throw raiseNeeded(type);
+    if (answer === 1) throw bumpNeededError(type);
     return answer === 0;
   }
 
@@ -330,7 +330,7 @@ export class RedisStore implements SnapshotStore {
 
   async raise(types: readonly StoreType[], seenGeneration: number): Promise<void> {
     const args = [seenGeneration, this.#limits.generationsMax, this.#links.serverChangedFlag];
-    await Promise.all(types.map((type) => this.#write(RAISE, this.#tag(type), args)));
+    await Promise.all(types.map((type) => this.#write(BUMP_GENERATION, this.#tag(type), args)));
   }
 
   async types(): Promise<readonly StoreType[]> {
@@ -351,7 +351,7 @@ export class RedisStore implements SnapshotStore {
   }
 
   async keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
-    await this.#putRecord(KEEP_RECORD, name, bytes);
+    await this.#putRecord(PUT_RECORD_IF_ABSENT, name, bytes);
     return (await this.getRecord(name))!;
   }
 
@@ -414,4 +414,5 @@ const ALL_BUCKETS: readonly number[] = Array.from({ length: BUCKETS }, (_, bucke
 const guardArguments = (guards: ReadonlyMap<string, string | null>): Argument[] =>
   [...guards].flatMap(([name, value]) => [name, value === null ? 0 : 1, value ?? '']);
 
-const raiseNeeded = (type: StoreType) => new RaiseNeededError(`the store generation of ${type} must be bumped first`);
+const bumpNeededError = (type: StoreType) =>
+  new GenerationBumpNeededError(`the store generation of ${type} must be bumped first`);

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { writeFileAtomicSync } from '../process/atomic-file.js';
 
 /** Returns the recorded generation, or 0 if there is none. */
-export function seenGeneration(file: string | undefined): number {
+export function readSeenGeneration(file: string | undefined): number {
   if (file === undefined) return 0;
   try {
     return Number.parseInt(readFileSync(file, 'utf8'), 10) || 0;
@@ -18,7 +18,7 @@ export function seenGeneration(file: string | undefined): number {
 /**
  * Records a generation. If the write fails, generations still differ by the clock, which advances them once per minute.
  */
-export function noteGeneration(file: string | undefined, generation: number): void {
+export function writeSeenGeneration(file: string | undefined, generation: number): void {
   if (file === undefined) return;
   try {
     writeFileAtomicSync(file, `${generation}\n`, 0o644);

@@ -77,7 +77,7 @@ export class UnknownOutcomeError extends Error {
  * The store is unavailable. The operation was not sent, or was rejected before it had any effect, so it is safe to
  * retry.
  */
-export class StoreAwayError extends Error {
+export class StoreUnavailableError extends Error {
   override readonly name = 'StoreUnavailableError';
 }
 
@@ -85,7 +85,7 @@ export class StoreAwayError extends Error {
  * The type needs a generation bump (`raise`) first, and nothing was done. Thrown by operations that have no
  * `generation` outcome.
  */
-export class RaiseNeededError extends Error {
+export class GenerationBumpNeededError extends Error {
   override readonly name = 'GenerationBumpNeededError';
 }
 

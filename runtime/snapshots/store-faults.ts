@@ -12,7 +12,7 @@ import type { StoreType } from './snapshot-store.js';
  *   or `late`. A late batch is checked only after `effectAfterMs`, so only a new claim fences it off.
  * - `full`: every put is rejected; deletes, markers and checks succeed.
  */
-export type BatchFate =
+export type BatchOutcome =
   | { readonly kind: 'flushed'; readonly afterMs: number }
   | {
       readonly kind: 'unknown';
@@ -25,7 +25,7 @@ export type BatchFate =
 export type StoreOperation = 'claim' | 'release' | 'setGuards' | 'putRecord' | 'raise' | 'read';
 
 export interface StoreFaults {
-  fateOf(types: readonly StoreType[]): BatchFate;
+  fateOf(types: readonly StoreType[]): BatchOutcome;
   /** Returns the latency of an operation other than a commit. 0 means the end of the turn, or no delay for reads. */
   delayMs(operation: StoreOperation): number;
 }

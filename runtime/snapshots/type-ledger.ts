@@ -37,7 +37,7 @@ const MINUTES_ZERO_MS = Date.UTC(2026, 0, 1);
  * Whether a generation bump removes the guard. It removes those that name a current owner (bidders, auctioneers), and
  * keeps others such as that of a closed namespace.
  */
-export const endsWithGeneration = (guard: string) => guard.startsWith('node/') || guard.startsWith('auctioneer/');
+export const isGenerationScoped = (guard: string) => guard.startsWith('node/') || guard.startsWith('auctioneer/');
 
 export class TypeLedger {
   revision = 0;
@@ -150,7 +150,7 @@ export class TypeLedger {
     const record = { storeGeneration: this.storeGeneration, startedAfter: this.revision };
     this.generations = [...this.generations, record].slice(-this.limits.generationsMax);
     this.claims.voidAll();
-    for (const name of this.guards.keys()) if (endsWithGeneration(name)) this.guards.delete(name);
+    for (const name of this.guards.keys()) if (isGenerationScoped(name)) this.guards.delete(name);
   }
 }
 

@@ -13,11 +13,11 @@ import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import type { Turn } from '../process/turn.js';
-import { type Newest, type SnapshotStore, StoreAwayError } from '../snapshots/snapshot-store.js';
+import { type Newest, type SnapshotStore, StoreUnavailableError } from '../snapshots/snapshot-store.js';
 import { ReorderBuffer } from './reorder-buffer.js';
 import type { NewestReader } from './newest-reader.js';
 import type { Committed, TypeCache } from './type-cache.js';
-import { RaiseDueError } from './type-load.js';
+import { GenerationBumpPendingError } from './type-load.js';
 
 export interface ChangeFeedDependencies {
   readonly store: SnapshotStore;
@@ -74,8 +74,8 @@ export class ChangeFeed {
     try {
       await this.#work;
     } catch (error) {
-      if (error instanceof RaiseDueError) this.dependencies.requestRaise(this.cache.type);
-      throw error instanceof StoreAwayError ? new ServiceUnavailableError(error.message) : error;
+      if (error instanceof GenerationBumpPendingError) this.dependencies.requestRaise(this.cache.type);
+      throw error instanceof StoreUnavailableError ? new ServiceUnavailableError(error.message) : error;
     }
     this.#drain();
   }
@@ -128,7 +128,7 @@ export class ChangeFeed {
 
   async #freshAfter(read: Promise<Newest>): Promise<void> {
     const { raiseDue, storeGeneration, revision } = await read;
-    if (raiseDue) throw this.#requestRaise();
+    if (raiseDue) throw this.#requestGenerationBump();
     if (!this.#acceptGeneration(storeGeneration)) throw this.#staleStoreError();
     this.#knownRevision = Math.max(this.#knownRevision, revision);
     if (this.#hasRevision(revision)) return;
@@ -169,9 +169,9 @@ export class ChangeFeed {
     return new ServiceUnavailableError(`the store returned stale data for ${this.cache.type}`);
   }
 
-  #requestRaise(): RaiseDueError {
+  #requestGenerationBump(): GenerationBumpPendingError {
     this.dependencies.requestRaise(this.cache.type);
-    return new RaiseDueError(this.cache.type);
+    return new GenerationBumpPendingError(this.cache.type);
   }
 
   #hasRevision(revision: number): boolean {
@@ -326,7 +326,7 @@ export class ChangeFeed {
   async #readNewest(): Promise<Newest> {
     const { cache, dependencies } = this;
     const newest = (await dependencies.store.newest([cache.type])).get(cache.type);
-    if (newest?.raiseDue) throw this.#requestRaise();
+    if (newest?.raiseDue) throw this.#requestGenerationBump();
     return newest ?? { runId: '', storeGeneration: 0, revision: 0 };
   }
 

@@ -3,7 +3,7 @@
  * processes that share the store with others.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
-import { changesSubject, headsSubject, raiseSubject } from '../../bus/subjects.js';
+import { changesSubject, headsSubject, generationBumpSubject } from '../../bus/subjects.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { ask as askLimits, feed as limits } from '../../schemas/limits.js';
 import type { ChangesMessage, HeadsMessage, GenerationBumpMessage } from '../../schemas/messages/changes.js';
@@ -34,7 +34,7 @@ export class ChangeFeeds implements Freshness {
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #feedDependencies: ChangeFeedDependencies;
   /** By type: when a generation bump was last requested, by the monotonic clock. */
-  readonly #raiseRequestedMs = new Map<string, number>();
+  readonly #bumpRequestedMs = new Map<string, number>();
 
   constructor(private readonly ports: FeedPorts) {
     const { store, clock, random, turn, logger } = ports;
@@ -46,7 +46,7 @@ export class ChangeFeeds implements Freshness {
       random,
       turn,
       logger,
-      requestRaise: (type) => this.#requestRaise(type),
+      requestRaise: (type) => this.#requestGenerationBump(type),
     };
   }
 
@@ -139,11 +139,11 @@ export class ChangeFeeds implements Freshness {
     return Math.max(0, ...[...this.#feeds.values()].map((feed) => feed.seenGeneration));
   }
 
-  #requestRaise(type: string): void {
+  #requestGenerationBump(type: string): void {
     const nowMs = this.ports.clock.monotonic();
-    if (nowMs - (this.#raiseRequestedMs.get(type) ?? Number.NEGATIVE_INFINITY) < limits.raiseWishMs) return;
-    this.#raiseRequestedMs.set(type, nowMs);
-    this.ports.bus.publish(raiseSubject, {
+    if (nowMs - (this.#bumpRequestedMs.get(type) ?? Number.NEGATIVE_INFINITY) < limits.raiseWishMs) return;
+    this.#bumpRequestedMs.set(type, nowMs);
+    this.ports.bus.publish(generationBumpSubject, {
       types: [type],
       storeGeneration: this.#highestGeneration(),
     } satisfies GenerationBumpMessage);

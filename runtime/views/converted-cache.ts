@@ -15,7 +15,7 @@ import type { ResourceCache } from './resource-cache.js';
 import { type TypeCacheDependencies, type Committed, TypeCache } from './type-cache.js';
 
 /** Converts stored objects to one API version of their type. */
-export interface ShownVersion {
+export interface VersionConverter {
   readonly definition: KindDefinition;
   /** Converts the objects, preserving their order. Rejects with an error that is fit for clients. */
   shown(objects: readonly KubeObject[]): Promise<readonly KubeObject[]>;
@@ -45,7 +45,7 @@ export class ConvertedCache {
    */
   constructor(
     private readonly stored: ResourceCache,
-    private readonly version: ShownVersion,
+    private readonly version: VersionConverter,
     dependencies: TypeCacheDependencies,
     private readonly onBroken: (cache: ResourceCache) => void,
   ) {

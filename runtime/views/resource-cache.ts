@@ -5,7 +5,7 @@
  */
 import type { KubeObject, ObjectKey, OwnershipInfo } from '../../schemas/meta/object.js';
 import type { ChangeEvent } from './change.js';
-import type { ShownVersion } from './converted-cache.js';
+import type { VersionConverter } from './converted-cache.js';
 import type { Position } from './lineage.js';
 
 /** One state of an object. Entries are immutable; a change creates a new one. */
@@ -111,5 +111,5 @@ export interface ResourceCaches {
    * Returns the cache of a type in a version other than the storage version, converting it on first use. `onEnd` is
    * called when that cache is no longer updated; the next call then creates a new one.
    */
-  converted(version: ShownVersion, onEnd: (cache: ResourceCache) => void): Promise<ResourceCache>;
+  converted(version: VersionConverter, onEnd: (cache: ResourceCache) => void): Promise<ResourceCache>;
 }

@@ -11,7 +11,7 @@ import {
   type GenerationRecord,
   type PastState,
   type Selectables,
-  StoreAwayError,
+  StoreUnavailableError,
   type StoreReads,
 } from '../snapshots/snapshot-store.js';
 import { type ParsedObjects, resourceVersionOf, type SlabEntry } from './cache-entry.js';
@@ -217,7 +217,7 @@ export class TypeCache implements ResourceCache {
     const read = await dependencies.store
       .readPast(type, past.revision, past.upTo, pastLimits.logPageEntries)
       .catch((error: Error) => {
-        throw error instanceof StoreAwayError ? new ServiceUnavailableError(error.message) : error;
+        throw error instanceof StoreUnavailableError ? new ServiceUnavailableError(error.message) : error;
       });
     if (read.kind === 'behind') return false;
     // Either the store is behind the cache, or the cache has not yet seen that the store lost commits.

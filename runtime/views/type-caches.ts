@@ -7,7 +7,7 @@ import type { SnapshotStore } from '../snapshots/snapshot-store.js';
 import { ParsedObjects } from './cache-entry.js';
 import type { ChangeFeeds } from './change-feeds.js';
 import { SoleWriterFreshness } from './freshness.js';
-import { ConvertedCache, type ShownVersion } from './converted-cache.js';
+import { ConvertedCache, type VersionConverter } from './converted-cache.js';
 import type { ResourceCache, ResourceCaches } from './resource-cache.js';
 import { PastLists } from './past-lists.js';
 import { type TypeCacheDependencies, TypeCache } from './type-cache.js';
@@ -70,7 +70,7 @@ export class TypeCaches implements ResourceCaches {
     return this.#loaded.get(type);
   }
 
-  async converted(version: ShownVersion, onEnd: (cache: ResourceCache) => void): Promise<ResourceCache> {
+  async converted(version: VersionConverter, onEnd: (cache: ResourceCache) => void): Promise<ResourceCache> {
     const { type, version: name } = version.definition;
     const stored = await this.of(type);
     const versions = this.#converted.get(type) ?? new Map<string, ConvertedCache>();

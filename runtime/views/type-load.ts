@@ -26,7 +26,7 @@ export interface LoadedType {
 /**
  * The store is reachable, but it is not the server process that the type was written to, and needs a generation bump.
  */
-export class RaiseDueError extends ServiceUnavailableError {
+export class GenerationBumpPendingError extends ServiceUnavailableError {
   constructor(type: string) {
     super(`the store was restarted or restored, and no host has recovered ${type} yet`);
   }
@@ -37,7 +37,7 @@ const triesMax = 3;
 
 /**
  * Loads a type. If the store supports it, object bytes stay there and are fetched lazily through `lazySource`. Entries
- * in `existing` that are still current are reused. Throws RaiseDueError, or ServiceUnavailableError if the store is
+ * in `existing` that are still current are reused. Throws GenerationBumpPendingError, or ServiceUnavailableError if the store is
  * behind `minimum`.
  */
 export async function loadType(
@@ -110,7 +110,7 @@ class TypeLoad {
 
   async #newest() {
     const newest = (await this.store.newest([this.type])).get(this.type);
-    if (newest?.raiseDue) throw new RaiseDueError(this.type);
+    if (newest?.raiseDue) throw new GenerationBumpPendingError(this.type);
     return newest ?? { runId: '', storeGeneration: 0, revision: 0 };
   }
 

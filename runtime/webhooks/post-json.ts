@@ -2,8 +2,8 @@
 import type { Bus } from '../../bus/bus.js';
 import { parseJson } from '../../schemas/encoding/parse-json.js';
 import type { Destination } from '../services/destination.js';
-import { type HttpsAnswer, httpsCall } from '../services/https-call.js';
-import { KeptConnections } from '../services/kept-connections.js';
+import { type HttpsResponse, httpsCall } from '../services/https-call.js';
+import { ConnectionPool } from '../services/connection-pool.js';
 
 /** How much of an error response's body is included in the error message. */
 const ERROR_BODY_BYTES_MAX = 2_048;
@@ -29,8 +29,8 @@ export type PostReview = (review: object, timeoutMs: number) => Promise<unknown>
 export type PostJson = (to: WebhookRequest, body: unknown) => Promise<unknown>;
 
 /** Creates a PostJson function. Its errors are worded like those of Kubernetes' Go client. */
-export const postJsonOver =
-  (bus: Pick<Bus, 'openStream'>, kept = new KeptConnections()): PostJson =>
+export const createPostJson =
+  (bus: Pick<Bus, 'openStream'>, kept = new ConnectionPool()): PostJson =>
   async ({ url, to, others, caPem, timeoutMs, answerBytesMax }, value) => {
     const body = Buffer.from(JSON.stringify(value));
     const headers = { 'content-type': 'application/json' };
@@ -46,7 +46,7 @@ export const postJsonOver =
   };
 
 /** Returns the message that Kubernetes' Go client gives for an unsuccessful response. */
-function describeFailure({ status, body }: HttpsAnswer): string {
+function describeFailure({ status, body }: HttpsResponse): string {
   if (status === 404) return 'the server could not find the requested resource';
   const excerpt = JSON.stringify(body.toString('utf8', 0, ERROR_BODY_BYTES_MAX).trim() || 'unknown');
   if (status >= 500) return `an error on the server (${excerpt}) has prevented the request from succeeding`;

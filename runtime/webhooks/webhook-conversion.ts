@@ -14,7 +14,7 @@ import { type WebhookClientConfig, webhookTarget } from './webhook-target.js';
 /** Converts objects to `apiVersion`, preserving their order. */
 export type Convert = (objects: readonly KubeObject[], apiVersion: string) => Promise<readonly KubeObject[]>;
 
-export interface WebhookParts {
+export interface WebhookDependencies {
   readonly caches: ResourceCaches;
   readonly random: Pick<Random, 'next' | 'uuid'>;
   readonly post: PostJson;
@@ -33,7 +33,7 @@ interface Review {
 const group = 'apiextensions.k8s.io';
 
 /** Creates the conversion function for a CRD. It rejects with a StatusError worded as in Kubernetes. */
-export function webhookConversion(definition: KubeObject, dependencies: WebhookParts): Convert {
+export function webhookConversion(definition: KubeObject, dependencies: WebhookDependencies): Convert {
   const { webhook } = (definition as unknown as CustomResourceDefinition).spec.conversion!;
   const reviewVersion = webhook!.conversionReviewVersions.find((version) => version === 'v1' || version === 'v1beta1');
   return async (objects, desiredAPIVersion) => {
@@ -55,7 +55,11 @@ export function webhookConversion(definition: KubeObject, dependencies: WebhookP
   };
 }
 
-async function postReview(config: WebhookClientConfig, review: object, dependencies: WebhookParts): Promise<Review> {
+async function postReview(
+  config: WebhookClientConfig,
+  review: object,
+  dependencies: WebhookDependencies,
+): Promise<Review> {
   return (await dependencies.post(await webhookTarget(config, dependencies, limits.conversionMs), review)) as Review;
 }
 

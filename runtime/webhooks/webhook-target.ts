@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { webhookConnections as limits } from '../../schemas/limits.js';
 import type { Random } from '../process/random.js';
-import { waysTo } from '../services/endpoints.js';
+import { resolveEndpoints } from '../services/endpoints.js';
 import { parseRequestUrl } from '../services/request-url.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { WebhookRequest } from './post-json.js';
@@ -20,7 +20,7 @@ export interface WebhookClientConfig {
   readonly caBundle?: string;
 }
 
-interface TargetParts {
+interface TargetDependencies {
   readonly caches: ResourceCaches;
   readonly random: Pick<Random, 'next'>;
 }
@@ -28,7 +28,7 @@ interface TargetParts {
 /** Throws an Error if there is neither a URL nor a Service with a ready endpoint. */
 export async function webhookTarget(
   { url, service, caBundle }: WebhookClientConfig,
-  { caches, random }: TargetParts,
+  { caches, random }: TargetDependencies,
   timeoutMs: number,
 ): Promise<WebhookRequest> {
   const caPem = caBundle ? Buffer.from(caBundle, 'base64').toString().trim() || undefined : undefined;
@@ -38,7 +38,7 @@ export async function webhookTarget(
   const { namespace, name, path = '/', port = 443 } = service;
   const place = `https://${name}.${namespace}.svc:${port}${path.startsWith('/') ? path : `/${path}`}`;
   const called = `${place}?${timeout}`;
-  const [to, ...others] = await waysTo({ namespace, name, port }, caches, random).catch((error: Error) => {
+  const [to, ...others] = await resolveEndpoints({ namespace, name, port }, caches, random).catch((error: Error) => {
     throw new Error(`Post "${called}": ${error.message}`);
   });
   return { url: called, to, others: others.slice(0, limits.endpointsMax - 1), caPem, timeoutMs };

@@ -13,7 +13,7 @@ import type { Draft, EventRecorder, ResourceClient } from './resource-client.js'
 type Recorded = Parameters<EventRecorder['record']>[0];
 
 /** An Event that is written or queued. Repeats increment its count. */
-interface Known {
+interface TrackedEvent {
   readonly event: Recorded;
   readonly client: ResourceClient;
   readonly name: string;
@@ -25,15 +25,15 @@ interface Known {
 }
 
 /** The token bucket of one component and object: `burstPerObject` at once, then one every `refillMs`. */
-interface Allowance {
+interface TokenBucket {
   left: number;
   atMs: number;
 }
 
 export class BatchingEventRecorder {
-  readonly #known = new Map<string, Known>();
-  readonly #allowances = new Map<string, Allowance>();
-  readonly #queue: Known[] = [];
+  readonly #events = new Map<string, TrackedEvent>();
+  readonly #buckets = new Map<string, TokenBucket>();
+  readonly #queue: TrackedEvent[] = [];
   #lastSource = '';
   #timer: Timer | undefined;
   #dropped = 0;
@@ -66,7 +66,7 @@ export class BatchingEventRecorder {
     const source = `${component}|${involved.uid}`;
     if (!this.#allowed(source)) return void this.#dropped++;
     const key = `${source}|${involved.fieldPath ?? ''}|${event.type}|${event.reason}|${event.message}`;
-    const known = this.#known.get(key);
+    const known = this.#events.get(key);
     if (known) this.#repeat(key, known);
     else this.#first(key, event, client);
   }
@@ -79,7 +79,7 @@ export class BatchingEventRecorder {
   #first(key: string, event: Recorded, client: ResourceClient): void {
     const nowMs = this.clock.now();
     const namespace = event.involved.namespace ?? 'default';
-    const known: Known = {
+    const known: TrackedEvent = {
       event,
       client,
       name: this.#name(namespace, event.involved.name, nowMs),
@@ -89,16 +89,16 @@ export class BatchingEventRecorder {
       count: 1,
       state: 'new',
     };
-    this.#known.set(key, known);
-    dropOldest(this.#known, limits.knownMax);
+    this.#events.set(key, known);
+    dropOldest(this.#events, limits.knownMax);
     this.#push(known);
   }
 
-  #repeat(key: string, known: Known): void {
+  #repeat(key: string, known: TrackedEvent): void {
     known.count++;
     known.lastMs = this.clock.now();
-    this.#known.delete(key); // Marks the entry as most recently used.
-    this.#known.set(key, known);
+    this.#events.delete(key); // Marks the entry as most recently used.
+    this.#events.set(key, known);
     if (known.state !== 'written') return;
     known.state = 'counted';
     this.#push(known);
@@ -123,7 +123,7 @@ export class BatchingEventRecorder {
     return this.#serials.toString(16).padStart(4, '0');
   }
 
-  #push(known: Known): void {
+  #push(known: TrackedEvent): void {
     if (this.#queue.length >= limits.queueMax) {
       this.#dropped++;
       return;
@@ -143,7 +143,7 @@ export class BatchingEventRecorder {
     this.#timer = this.clock.after(pauseMs, () => void this.#tick());
   }
 
-  async #write(known: Known): Promise<void> {
+  async #write(known: TrackedEvent): Promise<void> {
     const isNew = known.state === 'new';
     known.state = 'written';
     try {
@@ -163,19 +163,19 @@ export class BatchingEventRecorder {
 
   #allowed(source: string): boolean {
     const nowMs = this.clock.monotonic();
-    const allowance = this.#allowances.get(source) ?? { left: limits.burstPerObject, atMs: nowMs };
+    const allowance = this.#buckets.get(source) ?? { left: limits.burstPerObject, atMs: nowMs };
     const left = Math.min(limits.burstPerObject, allowance.left + (nowMs - allowance.atMs) / limits.refillMs);
     // Marks the entry as most recently used. Skipped for consecutive Events of one source, because V8's lookup walks
     // every deleted entry of a key.
-    if (source !== this.#lastSource) this.#allowances.delete(source);
+    if (source !== this.#lastSource) this.#buckets.delete(source);
     this.#lastSource = source;
-    this.#allowances.set(source, { left: left >= 1 ? left - 1 : left, atMs: nowMs });
-    dropOldest(this.#allowances, limits.knownMax);
+    this.#buckets.set(source, { left: left >= 1 ? left - 1 : left, atMs: nowMs });
+    dropOldest(this.#buckets, limits.knownMax);
     return left >= 1;
   }
 }
 
-function eventObject({ event, name, namespace, firstMs, lastMs, count }: Known): Draft {
+function eventObject({ event, name, namespace, firstMs, lastMs, count }: TrackedEvent): Draft {
   const { involved, component, host } = event;
   return {
     kind: 'Event',

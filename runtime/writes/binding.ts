@@ -9,7 +9,9 @@ export function bindingOf(key: ObjectKey, { uid, node, labels, annotations }: Bi
 }
 
 /** The Binding's labels and annotations, which are copied to the pod. */
-export const boundAs = ({ metadata: { labels, annotations } }: KubeObject): Pick<Bind, 'labels' | 'annotations'> => ({
+export const bindingMetadata = ({
+  metadata: { labels, annotations },
+}: KubeObject): Pick<Bind, 'labels' | 'annotations'> => ({
   ...(labels && { labels }),
   ...(annotations && { annotations }),
 });

@@ -8,18 +8,18 @@ import { customResourceDefinition } from '../../schemas/custom/custom-resource-d
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { CacheEntry, ResourceCaches } from '../views/resource-cache.js';
-import { KnownObjects, whenThere } from './known-objects.js';
-import { refusedName } from './refused-name.js';
+import { ObjectLookup, andThen } from './object-lookup.js';
+import { nameForDenial } from './name-for-denial.js';
 
 export class CreationGuards {
-  readonly #known: KnownObjects;
+  readonly #known: ObjectLookup;
 
   constructor(
     private readonly caches: ResourceCaches,
     /** Creates a missing namespace, if auto-provisioning is enabled. Throws StatusError. */
     private readonly provide?: (namespace: string) => Promise<void>,
   ) {
-    this.#known = new KnownObjects(caches);
+    this.#known = new ObjectLookup(caches);
   }
 
   /**
@@ -38,7 +38,7 @@ export class CreationGuards {
       if (entry.object.metadata.deletionTimestamp) throw terminating(definition, draft, namespace);
       return entry.uid;
     };
-    return whenThere(this.#known.find('namespaces', namespace), (entry) => {
+    return andThen(this.#known.find('namespaces', namespace), (entry) => {
       if (entry || !mayProvide || !this.provide) return uidOf(entry);
       return this.#provided(definition, draft, namespace, this.provide).then(uidOf);
     });
@@ -52,7 +52,7 @@ export class CreationGuards {
   ): Promise<CacheEntry | undefined> {
     await provide(namespace).catch((error: unknown) => {
       throw error instanceof StatusError
-        ? new ForbiddenError({ group, resource, name: refusedName(draft) }, error.message)
+        ? new ForbiddenError({ group, resource, name: nameForDenial(draft) }, error.message)
         : error;
     });
     return this.#known.find('namespaces', namespace);
@@ -69,7 +69,7 @@ export class CreationGuards {
 }
 
 function terminating(definition: KindDefinition, draft: KubeObject, namespace: string): ForbiddenError {
-  const about = { group: definition.group, resource: definition.plural, name: refusedName(draft) };
+  const about = { group: definition.group, resource: definition.plural, name: nameForDenial(draft) };
   return new ForbiddenError(
     about,
     `unable to create new content in namespace ${namespace} because it is being terminated`,

@@ -3,27 +3,27 @@ import { NotFoundError, StatusError } from '../../schemas/errors.js';
 import { eviction as limits } from '../../schemas/limits.js';
 import type { Evict, Written } from '../../schemas/messages/resource.js';
 import { type KubeObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
-import type { SeenObject } from '../host/resource-host.js';
-import type { Lookers } from './admission.js';
+import type { ObjectVersion } from '../host/resource-host.js';
+import type { MatchingPlugins } from './admission.js';
 import { withHolds } from './holds.js';
-import type { AdmissionRequest, Hold } from './plug-in.js';
+import type { AdmissionRequest, Hold } from './admission-plugin.js';
 import type { ResourceClient } from './resource-client.js';
 
-export interface EvictionParts {
+export interface EvictionDependencies {
   readonly cluster: ResourceClient;
   /** A fenced read. */
-  readonly readPod: () => Promise<SeenObject | undefined>;
+  readonly readPod: () => Promise<ObjectVersion | undefined>;
   readonly send: (message: Evict) => Promise<Written>;
 }
 
 const isConflict = (error: unknown): boolean => error instanceof StatusError && error.reason === 'Conflict';
 
 /** `request` must already have been admitted. Throws StatusError. */
-export async function evicted(
+export async function evictPod(
   request: AdmissionRequest,
-  { reserve }: Lookers,
+  { reserve }: MatchingPlugins,
   message: Evict,
-  { cluster, readPod, send }: EvictionParts,
+  { cluster, readPod, send }: EvictionDependencies,
 ): Promise<Written> {
   const { name } = splitKey(request.key);
   for (let tries = 1; ; tries++) {
@@ -44,7 +44,7 @@ export async function evicted(
   }
 }
 
-function asSeen(message: Evict, { resourceVersion }: SeenObject): Evict {
+function asSeen(message: Evict, { resourceVersion }: ObjectVersion): Evict {
   const { preconditions } = message;
   return {
     ...message,

@@ -15,10 +15,10 @@ export function withName(
   write: (named: KubeObject) => Promise<Written>,
 ): Promise<Written> {
   const { name, generateName } = object.metadata;
-  return name || !generateName ? write(object) : withMadeUpName(object, generateName, random, write);
+  return name || !generateName ? write(object) : withGeneratedName(object, generateName, random, write);
 }
 
-async function withMadeUpName(
+async function withGeneratedName(
   object: KubeObject,
   generateName: string,
   random: Random,

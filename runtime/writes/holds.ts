@@ -1,7 +1,7 @@
 /** The holds of one attempt at a write. They are taken in order, and settled when the write's outcome is known. */
 import { StatusError } from '../../schemas/errors.js';
 import type { Allocation, WriteResult, Written } from '../../schemas/messages/resource.js';
-import type { Hold } from './plug-in.js';
+import type { Hold } from './admission-plugin.js';
 
 const UNWRITTEN: readonly WriteResult[] = ['dry-run', 'unsettled'];
 

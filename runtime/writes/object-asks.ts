@@ -6,7 +6,7 @@ import type { ResourceProtocol, WriteResult, Written } from '../../schemas/messa
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import { decodeResourceVersion, type ResourceVersion } from '../../schemas/meta/resource-version.js';
 import { StoredObject } from '../../schemas/meta/stored-object.js';
-import type { SeenObject } from '../host/resource-host.js';
+import type { ObjectVersion } from '../host/resource-host.js';
 import type { Random } from '../process/random.js';
 import type { AskOptions, Asks, Originator } from './resource-client.js';
 
@@ -15,7 +15,7 @@ export type RevisionsSeen = Map<string, ResourceVersion>;
 
 export type WriteMethod = Exclude<keyof ResourceProtocol, 'read'>;
 
-interface AskParts {
+interface ObjectAsksDependencies {
   readonly directory: Asks;
   readonly random: Random;
   /** Whether asks may be retransmitted. False on a lossless bus, where they need no ID. */
@@ -26,7 +26,7 @@ const UNWRITTEN: readonly WriteResult[] = ['dry-run', 'unchanged', 'unsettled'];
 
 export class ObjectAsks {
   constructor(
-    private readonly parts: AskParts,
+    private readonly parts: ObjectAsksDependencies,
     private readonly from: Originator['class'],
     private readonly seen?: RevisionsSeen,
   ) {}
@@ -53,7 +53,7 @@ export class ObjectAsks {
     return stored ? StoredObject.revive(stored) : undefined;
   }
 
-  async readSeen(type: string, name: ObjectKey): Promise<SeenObject | undefined> {
+  async readSeen(type: string, name: ObjectKey): Promise<ObjectVersion | undefined> {
     const stored = await this.read(type, name);
     if (!stored) return undefined;
     const { object, bytes, resourceVersion } = stored;

@@ -13,29 +13,29 @@ import type { Create, Delete, Evict, Allocation, Written } from '../../schemas/m
 import { readManagedFields } from '../../schemas/meta/canonical.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import { type KubeObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
-import type { SeenObject } from '../host/resource-host.js';
-import { areDoneAfterChange, changed, checked, type Lookers } from './admission.js';
+import type { ObjectVersion } from '../host/resource-host.js';
+import { hasOnlyMutatingPlugins, runMutatingStage, runValidatingStage, type MatchingPlugins } from './admission.js';
 import { type Holds, withHolds } from './holds.js';
-import type { AdmissionRequest } from './plug-in.js';
-import { type Change, type Outcome, rehearsed, type Rules } from './rehearsal.js';
+import type { AdmissionRequest } from './admission-plugin.js';
+import { type Change, type Outcome, previewChange, type Rules } from './preview-change.js';
 import type { ResourceClient } from './resource-client.js';
-import { managersLeftIn, withManagers } from './shown-managers.js';
+import { managersAfterAdmission, withManagers } from './admitted-managers.js';
 
 export type Removal =
   | { readonly method: 'delete'; readonly message: Delete }
   | { readonly method: 'evict'; readonly message: Evict };
 
-export interface PipelineParts {
+export interface PipelineDependencies {
   readonly rules: Rules;
   /** A client with the control plane's identity, for the plugins' reservations. */
   readonly cluster: () => ResourceClient;
   /** Reads from a cache or, with `isFresh`, makes a fenced read. */
-  current(type: string, key: ObjectKey, isFresh: boolean): Promise<SeenObject | undefined>;
+  current(type: string, key: ObjectKey, isFresh: boolean): Promise<ObjectVersion | undefined>;
   send(type: string, key: ObjectKey, write: Change | Removal): Promise<Written>;
 }
 
 /** The fields that all AdmissionRequests of one write share. */
-export type WriteFacts = Pick<
+export type WriteAttributes = Pick<
   AdmissionRequest,
   | 'id'
   | 'definition'
@@ -51,28 +51,32 @@ export type WriteFacts = Pick<
 
 /** All methods throw StatusError. */
 export class WritePipeline {
-  constructor(private readonly parts: PipelineParts) {}
+  constructor(private readonly parts: PipelineDependencies) {}
 
   /** The object must be named and must have passed the mutating stage. */
-  create(write: WriteFacts, lookers: Lookers, message: Create): Promise<Written> {
+  create(write: WriteAttributes, lookers: MatchingPlugins, message: Create): Promise<Written> {
     return this.#finish(write, lookers, { method: 'create', message }, undefined);
   }
 
-  update(write: WriteFacts, lookers: Lookers, change: Exclude<Change, { method: 'create' }>): Promise<Written> {
+  update(
+    write: WriteAttributes,
+    lookers: MatchingPlugins,
+    change: Exclude<Change, { method: 'create' }>,
+  ): Promise<Written> {
     return this.#seen(write, async (current) => {
-      const next = lookers.change.length > 0 ? await this.#changed(write, lookers, change, current) : change;
+      const next = lookers.change.length > 0 ? await this.#mutate(write, lookers, change, current) : change;
       return this.#finish(write, lookers, next, current);
     });
   }
 
-  remove(write: WriteFacts, lookers: Lookers, removal: Removal): Promise<Written> {
+  remove(write: WriteAttributes, lookers: MatchingPlugins, removal: Removal): Promise<Written> {
     return this.#seen(write, (current) =>
       withHolds(async (holds) => {
-        const request = { ...write, oldObject: shownAs(write, lookers, current, current) };
+        const request = { ...write, oldObject: objectForPlugins(write, lookers, current, current) };
         // There is nothing to mutate but, as in Kubernetes, mutating plugins may deny a deletion.
-        await changed(lookers, request);
+        await runMutatingStage(lookers, request);
         await this.#complete(holds, lookers, request);
-        await checked(lookers, request);
+        await runValidatingStage(lookers, request);
         await this.#reserve(holds, lookers, request);
         return holds.send(() => this.#send(write, removal, current));
       }),
@@ -80,7 +84,7 @@ export class WritePipeline {
   }
 
   /** Retries after a 4xx error if the object has changed, because the error may not apply to the new version. */
-  async #seen(write: WriteFacts, attempt: (current: SeenObject) => Promise<Written>): Promise<Written> {
+  async #seen(write: WriteAttributes, attempt: (current: ObjectVersion) => Promise<Written>): Promise<Written> {
     const { definition, key } = write;
     let current = await this.parts.current(definition.type, key, false);
     for (let tries = 1; ; tries++) {
@@ -97,52 +101,70 @@ export class WritePipeline {
   }
 
   /** The mutating stage of an update. Returns `change` itself, or a replace if a plugin mutated its result. */
-  async #changed(write: WriteFacts, lookers: Lookers, change: Change, current: SeenObject): Promise<Change> {
-    const draft = await rehearsed(this.parts.rules, change, { ...write, current }, true);
-    const object = shownAs(write, lookers, draft, current);
-    const admitted = await changed(lookers, { ...write, object, oldObject: shownAs(write, lookers, current, current) });
+  async #mutate(
+    write: WriteAttributes,
+    lookers: MatchingPlugins,
+    change: Change,
+    current: ObjectVersion,
+  ): Promise<Change> {
+    const draft = await previewChange(this.parts.rules, change, { ...write, current }, true);
+    const object = objectForPlugins(write, lookers, draft, current);
+    const admitted = await runMutatingStage(lookers, {
+      ...write,
+      object,
+      oldObject: objectForPlugins(write, lookers, current, current),
+    });
     if (!admitted || admitted === object || change.method === 'create') return change;
     const { dryRun, target, preconditions, fieldManager } = change.message;
     // Fields that plugins add have no manager, unless the plugins also edit managedFields.
     const isShown = draft.managers !== undefined && showsManagers(write, lookers);
-    const managers = isShown ? managersLeftIn(admitted, draft.managers) : draft.managers;
+    const managers = isShown ? managersAfterAdmission(admitted, draft.managers) : draft.managers;
     return { method: 'replace', message: { object: admitted, target, preconditions, dryRun, fieldManager, managers } };
   }
 
-  #finish(write: WriteFacts, lookers: Lookers, change: Change, current: SeenObject | undefined): Promise<Written> {
-    if (areDoneAfterChange(lookers)) return this.#send(write, change, current);
+  #finish(
+    write: WriteAttributes,
+    lookers: MatchingPlugins,
+    change: Change,
+    current: ObjectVersion | undefined,
+  ): Promise<Written> {
+    if (hasOnlyMutatingPlugins(lookers)) return this.#send(write, change, current);
     const { check, reserve } = lookers;
     const whole = wholly(change);
     return withHolds(async (holds) => {
-      const oldObject = current && shownAs(write, lookers, current, current);
+      const oldObject = current && objectForPlugins(write, lookers, current, current);
       const outcomeOf = async (next: Change): Promise<AdmissionRequest> => {
-        const outcome = await rehearsed(this.parts.rules, givenAway(next), { ...write, current });
-        return { ...write, object: shownAs(write, lookers, outcome, current), oldObject };
+        const outcome = await previewChange(this.parts.rules, givenAway(next), { ...write, current });
+        return { ...write, object: objectForPlugins(write, lookers, outcome, current), oldObject };
       };
       let request = await outcomeOf(whole);
       const settled = await this.#complete(holds, lookers, request);
       const next = settled ? withAllocation(whole, settled) : whole;
       if (check.length + reserve.length > 0) {
         if (settled) request = await outcomeOf(next);
-        await checked(lookers, request);
+        await runValidatingStage(lookers, request);
         await this.#reserve(holds, lookers, request);
       }
       return holds.send(() => this.#send(write, next, current));
     });
   }
 
-  async #complete(holds: Holds, { complete }: Lookers, request: AdmissionRequest): Promise<Allocation | undefined> {
+  async #complete(
+    holds: Holds,
+    { complete }: MatchingPlugins,
+    request: AdmissionRequest,
+  ): Promise<Allocation | undefined> {
     let settled: Allocation | undefined;
     for (const plugIn of complete)
       settled = (await holds.take(plugIn.complete!(request, this.parts.cluster()))) ?? settled;
     return settled;
   }
 
-  async #reserve(holds: Holds, { reserve }: Lookers, request: AdmissionRequest): Promise<void> {
+  async #reserve(holds: Holds, { reserve }: MatchingPlugins, request: AdmissionRequest): Promise<void> {
     for (const plugIn of reserve) await holds.take(plugIn.reserve!(request, this.parts.cluster()));
   }
 
-  async #send(write: WriteFacts, sent: Change | Removal, current: SeenObject | undefined): Promise<Written> {
+  async #send(write: WriteAttributes, sent: Change | Removal, current: ObjectVersion | undefined): Promise<Written> {
     const { definition, key } = write;
     const written = await this.parts.send(definition.type, key, current ? ofVersion(sent, current) : sent);
     // The actor has a newer state, which needs a different allocation.
@@ -152,18 +174,18 @@ export class WritePipeline {
 }
 
 /** Only webhooks and policies need managedFields, so other writes do not pay for parsing them. */
-const showsManagers = ({ subresource }: WriteFacts, { hasForeign }: Lookers): boolean =>
+const showsManagers = ({ subresource }: WriteAttributes, { hasForeign }: MatchingPlugins): boolean =>
   hasForeign && subresource !== 'scale';
 
 /**
  * Returns an object as plugins see it, which for `scale` is a Scale. If `managers` is absent, those of `stored` are
  * used.
  */
-function shownAs(
-  write: WriteFacts,
-  lookers: Lookers,
+function objectForPlugins(
+  write: WriteAttributes,
+  lookers: MatchingPlugins,
   { object, managers }: Pick<Outcome, 'object'> & Partial<Outcome>,
-  stored: SeenObject | undefined,
+  stored: ObjectVersion | undefined,
 ): KubeObject {
   if (write.subresource === 'scale') return scaleOfKind(object, write.definition);
   if (!showsManagers(write, lookers)) return object;
@@ -188,7 +210,7 @@ const withAllocation = <C extends Change>(change: C, settled: Allocation): C => 
  * Makes the write conditional on the seen version. A client's own version is kept, so that the actor rejects a stale
  * one.
  */
-function ofVersion<W extends Change | Removal>(write: W, seen: SeenObject): W {
+function ofVersion<W extends Change | Removal>(write: W, seen: ObjectVersion): W {
   if (write.method === 'create') return write;
   const { preconditions } = write.message;
   const resourceVersion = preconditions.resourceVersion || seen.resourceVersion;

@@ -15,7 +15,7 @@ export function checkIntOrPercent(errors: Errors, path: Path, value: IntOrPercen
 export const amountOf = (value: IntOrPercent): number =>
   typeof value === 'number' ? value : percent(value).length === 0 ? Number(value.slice(0, -1)) : 0;
 
-export function checkNotAboveAll(errors: Errors, path: Path, value: IntOrPercent): void {
+export function checkAtMost100Percent(errors: Errors, path: Path, value: IntOrPercent): void {
   if (typeof value === 'string' && amountOf(value) > 100 && percent(value).length === 0) {
     errors.push(invalid(path, value, 'must not be greater than 100%'));
   }

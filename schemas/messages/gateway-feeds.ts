@@ -1,5 +1,5 @@
 /** Node feeds of Gateways and their routes. They are active once the Gateway API CRDs are installed. */
-import { EDGE_CONTROLLER } from '../kinds/networking/default-ingress-class.js';
+import { INGRESS_PROXY_CONTROLLER } from '../kinds/networking/default-ingress-class.js';
 import type { Labels } from '../meta/label-selector.js';
 import type { KubeObject } from '../meta/object.js';
 import {
@@ -24,7 +24,7 @@ export const gatewayClassFeed: NodeFeed<true> = {
   name: 'gateway-classes',
   type: typeOf('gatewayclasses'),
   isCustom: true,
-  project: (object) => (object['spec']?.controllerName === EDGE_CONTROLLER ? true : undefined),
+  project: (object) => (object['spec']?.controllerName === INGRESS_PROXY_CONTROLLER ? true : undefined),
 };
 
 export const gatewayFeed: NodeFeed<GatewayItem> = {

@@ -1,6 +1,6 @@
 /** Node feeds of Ingresses and IngressClasses. Nodes that run the ingress proxy build its routing table from them. */
 import type { IIngress, IIngressClass } from 'kubernetes-models/networking.k8s.io/v1';
-import { EDGE_CONTROLLER, isDefaultIngressClass } from '../kinds/networking/default-ingress-class.js';
+import { INGRESS_PROXY_CONTROLLER, isDefaultIngressClass } from '../kinds/networking/default-ingress-class.js';
 import type { KubeObject } from '../meta/object.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
@@ -64,7 +64,7 @@ export const ingressClassFeed: NodeFeed<IngressClassItem> = {
   name: 'ingress-classes',
   type: 'ingressclasses.networking.k8s.io',
   project: ({ metadata, spec }: Stored<IIngressClass>) => {
-    const [isOurs, isDefault] = [spec?.controller === EDGE_CONTROLLER, isDefaultIngressClass({ metadata })];
+    const [isOurs, isDefault] = [spec?.controller === INGRESS_PROXY_CONTROLLER, isDefaultIngressClass({ metadata })];
     if (!isOurs && !isDefault) return undefined;
     return { ...(isOurs && { isOurs }), ...(isDefault && { defaultSince: metadata.creationTimestamp }) };
   },

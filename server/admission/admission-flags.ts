@@ -1,5 +1,5 @@
 /** Flags that select admission plugins, named as in kube-apiserver. */
-import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import type { PluginSelection } from '../../admission/plugin-selection.js';
 
 export interface AdmissionFlags {
   readonly enableAdmissionPlugins?: string;
@@ -8,7 +8,7 @@ export interface AdmissionFlags {
 }
 
 /** Returns undefined if no admission flag is set. Throws an Error with one line per problem. */
-export async function loadPluginSelection(flags: AdmissionFlags): Promise<PlugInChoice | undefined> {
+export async function loadPluginSelection(flags: AdmissionFlags): Promise<PluginSelection | undefined> {
   if (Object.values(admissionFlagValues(flags)).every((flag) => flag === undefined)) return undefined;
   return (await import('./select-plugins.js')).selectPlugins(flags);
 }

@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { impliedPlugIns, plugInChoice, plugInNames } from '../../admission/optional-plug-ins.js';
-import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import { impliedPlugins, plugInChoice, pluginNames } from '../../admission/optional-plugins.js';
+import type { PluginSelection } from '../../admission/plugin-selection.js';
 import { parseAdmissionConfiguration } from '../../admission/configuration/admission-configuration.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { AdmissionFlags } from './admission-flags.js';
@@ -14,9 +14,9 @@ import { createReviewPoster } from '../webhooks/webhook-poster.js';
 /** Parses a comma-separated list of plugins. `others` are further names that are accepted and change nothing. */
 function parsePluginNames(flag: string, list = '', others: readonly string[] = []): readonly string[] {
   const names = list.split(',').flatMap((name) => name.trim() || []);
-  const unknown = names.filter((name) => !plugInNames.includes(name) && !others.includes(name));
+  const unknown = names.filter((name) => !pluginNames.includes(name) && !others.includes(name));
   if (unknown.length === 0) return names;
-  throw new Error(`${flag}: unknown admission plugin ${unknown.join(', ')}; valid names are ${plugInNames.join(', ')}`);
+  throw new Error(`${flag}: unknown admission plugin ${unknown.join(', ')}; valid names are ${pluginNames.join(', ')}`);
 }
 
 const read = (file: string): unknown => readSettings(readFileSync(file));
@@ -31,8 +31,8 @@ function readConfigurations(file: string): ReadonlyMap<string, unknown> {
 }
 
 /** Throws an Error with one line per problem. */
-export function selectPlugins(flags: AdmissionFlags): PlugInChoice {
-  const enabled = parsePluginNames('--enable-admission-plugins', flags.enableAdmissionPlugins, impliedPlugIns);
+export function selectPlugins(flags: AdmissionFlags): PluginSelection {
+  const enabled = parsePluginNames('--enable-admission-plugins', flags.enableAdmissionPlugins, impliedPlugins);
   const disabled = parsePluginNames('--disable-admission-plugins', flags.disableAdmissionPlugins);
   const both = enabled.filter((name) => disabled.includes(name));
   if (both.length > 0)

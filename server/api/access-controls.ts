@@ -6,7 +6,7 @@ import type { Authorizer } from '../../gateway/access/authorizer.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 import type { TrustedProxies } from '../../gateway/access/trusted-proxies.js';
 import type { ProcessContext } from '../process/process-ports.js';
-import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import type { PluginSelection } from '../../admission/plugin-selection.js';
 import { type AccessFlags, hasTokenSources } from '../auth/access-options.js';
 import { loadPluginSelection } from '../admission/admission-flags.js';
 import { type Audit, loadAudit } from '../audit/audit-flags.js';
@@ -18,7 +18,7 @@ export interface AccessControls extends TokenSources, Audit {
   readonly proxies?: TrustedProxies | undefined;
   /** Builds the authorizer chain, given the built-in RBAC and Node authorizers. */
   readonly authorizers?: ((roles: Authorizer, nodes: Authorizer) => Authorizer) | undefined;
-  readonly plugInChoice?: PlugInChoice | undefined;
+  readonly plugInChoice?: PluginSelection | undefined;
   readonly tokenRules?: TokenRules | undefined;
 }
 

@@ -6,7 +6,7 @@ import { AccessLease } from '../../gateway/access/access-lease.js';
 import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
 import { BootstrapTokens } from '../../gateway/access/bootstrap-tokens.js';
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
-import { trustedPem } from '../../gateway/access/kept-authority.js';
+import { trustedPem } from '../../gateway/access/stored-ca.js';
 import type { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
 import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
@@ -15,7 +15,7 @@ import { Fairness } from '../../gateway/fairness/fairness.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
-import { LateStreams } from '../../gateway/streams/late-streams.js';
+import { LazyStreams } from '../../gateway/streams/lazy-streams.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
@@ -23,9 +23,9 @@ import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
-import { postJsonOver } from '../../runtime/webhooks/post-json.js';
-import { ProcessRights } from '../../admission/permissions/process-rights.js';
-import { RefusalBook } from '../../runtime/writes/refusal-book.js';
+import { createPostJson } from '../../runtime/webhooks/post-json.js';
+import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
+import { DenialReport } from '../../runtime/writes/denial-report.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
@@ -73,8 +73,8 @@ export class ApiServerFactory {
     @inject(ComponentClients) private readonly clients: ComponentClients,
     @inject(ResourceActor) private readonly rules: ResourceActor,
     @inject(UsageReader) private readonly usage: UsageReader,
-    @inject(ProcessRights) private readonly permissions: ProcessRights,
-    @inject(RefusalBook) private readonly denials: RefusalBook,
+    @inject(ProcessAuthorizer) private readonly permissions: ProcessAuthorizer,
+    @inject(DenialReport) private readonly denials: DenialReport,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
   ) {}
@@ -112,11 +112,11 @@ export class ApiServerFactory {
     const tokens = new TokenChain(access.tokens, others);
     const proxy = new HttpProxy(bus);
     const fairness = new Fairness({ ...this.ports, caches: this.caches });
-    const podStreams = new LateStreams(async () => {
+    const podStreams = new LazyStreams(async () => {
       const { StreamGateway } = await import('../../gateway/streams/stream-gateway.js');
       return new StreamGateway(bus, clock);
     });
-    const streams = { podStreams, proxy, post: postJsonOver(bus), fairness };
+    const streams = { podStreams, proxy, post: createPostJson(bus), fairness };
     const aggregation = { apis: this.apis, servers: this.servers, proxy };
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const parts = this.gatewayOptions();

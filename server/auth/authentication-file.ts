@@ -1,6 +1,6 @@
 /** Authenticates tokens from external OIDC issuers (`--authentication-config`), in addition to the cluster's own. */
 import type { TokenVerifier } from '../../gateway/access/authenticator.js';
-import { IssuedTokens } from '../../gateway/access/jwt/issued-tokens.js';
+import { JwtAuthenticator } from '../../gateway/access/jwt/jwt-authenticator.js';
 import type { GetJson } from '../../gateway/access/jwt/issuer-keys.js';
 import { ISSUER } from '../../gateway/access/service-account-claims.js';
 import { httpsCall } from '../../runtime/services/https-call.js';
@@ -33,7 +33,7 @@ export async function loadAuthenticationConfig(
   life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
   ownIssuers: readonly string[] = [],
 ): Promise<{ readonly issued: TokenVerifier; readonly anonymous: AnonymousRules | undefined }> {
-  let tokens: IssuedTokens | undefined;
+  let tokens: JwtAuthenticator | undefined;
   let anonymous: AnonymousRules | undefined;
   try {
     await watchConfigFile(file, life, async (bytes, isFirst) => {
@@ -41,7 +41,7 @@ export async function loadAuthenticationConfig(
       if (isFirst) anonymous = rules.anonymous;
       else if (!deepEqual(anonymous, rules.anonymous))
         throw new Error('anonymous: Forbidden: changed from initial configuration file');
-      const next = new IssuedTokens(rules.issuers, { ...life, get: getJson });
+      const next = new JwtAuthenticator(rules.issuers, { ...life, get: getJson });
       // At startup an issuer may not be up yet. On reload, the old issuers stay in effect until the new ones respond.
       if (!isFirst) await next.areReachable();
       tokens = next;

@@ -1,8 +1,8 @@
 /** Builds an API server's authorization from `--authorization-mode`. */
 import type { Authorizer } from '../../gateway/access/authorizer.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
-import type { RefusalBook } from '../../runtime/writes/refusal-book.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
+import type { DenialReport } from '../../runtime/writes/denial-report.js';
 import type { Views } from '../../runtime/views/view.js';
 import { commandLine } from '../process/command-line.js';
 
@@ -14,7 +14,7 @@ export interface Authorization {
   /** The Node authorizer, for chains defined by `--authorization-config`. */
   readonly nodes: Authorizer;
   /** Admission plugins that check users' writes. */
-  readonly plugIns: readonly AdmissionPlugIn[];
+  readonly plugIns: readonly AdmissionPlugin[];
   /** The API is not ready until the default roles exist, because without them only administrators have access. */
   readonly healthCheck: HealthCheck;
   /**
@@ -24,7 +24,7 @@ export interface Authorization {
   /**
    * Starts watching roles and bindings. Call it before the first request. Idempotent. Throws ServiceUnavailableError.
    */
-  follow(views: Views, refusals: RefusalBook): Promise<void>;
+  follow(views: Views, refusals: DenialReport): Promise<void>;
   /** Reports whether the default roles were created. */
   setRolesCreated(areThere: boolean): void;
 }
@@ -35,19 +35,19 @@ export interface Authorization {
 export async function createAuthorization(mode: AuthorizationMode | undefined): Promise<Authorization | undefined> {
   if (mode === 'AlwaysAllow') return undefined;
   const { RbacAuthorizer } = await import('../../gateway/access/rbac/rbac-authorizer.js');
-  const { EnforcedRights } = await import('../../gateway/access/enforced-rights.js');
-  const { LateRoles } = await import('../../gateway/access/late-roles.js');
-  const { LateNodes } = await import('../../gateway/access/node/late-nodes.js');
+  const { SwitchableAuthorizer } = await import('../../gateway/access/switchable-authorizer.js');
+  const { LazyRoles } = await import('../../gateway/access/lazy-roles.js');
+  const { LazyNodeAuthorizer } = await import('../../gateway/access/node/lazy-node-authorizer.js');
   const { NodesAndRoles } = await import('../../gateway/access/node/nodes-and-roles.js');
   const { EscalationCheck } = await import('../../gateway/access/rbac/escalation-check.js');
   const { SignerCheck } = await import('../../gateway/access/rbac/signer-check.js');
   const { SwitchGuard } = await import('../../gateway/access/rbac/switch-guard.js');
   const roles = new RbacAuthorizer();
-  const nodes = new LateNodes();
+  const nodes = new LazyNodeAuthorizer();
   const both = mode === 'RBAC' ? roles : new NodesAndRoles(nodes, roles);
-  const rights = mode === undefined ? new EnforcedRights(both) : undefined;
+  const rights = mode === undefined ? new SwitchableAuthorizer(both) : undefined;
   const isEnforced = () => rights?.areOn ?? true;
-  const lateRoles = new LateRoles(rights ?? both);
+  const lateRoles = new LazyRoles(rights ?? both);
   return {
     authorizer: lateRoles,
     nodes,

@@ -2,7 +2,7 @@
 import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import { SecretTokenUse } from '../../gateway/access/secret-token-use.js';
-import type { StillThere } from '../../gateway/access/service-account-tokens.js';
+import type { BoundObjectCheck } from '../../gateway/access/service-account-tokens.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { keyOf } from '../../schemas/meta/object.js';
@@ -33,7 +33,7 @@ export class BoundObjectChecker {
   ) {}
 
   /** Returns the check that token verification calls for each bound object. */
-  createCheck(): StillThere {
+  createCheck(): BoundObjectCheck {
     const { caches } = this;
     const { clock } = this.ports;
     const use = new SecretTokenUse(this.clients.clientFor('gateway'), clock);

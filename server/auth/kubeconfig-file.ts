@@ -2,8 +2,8 @@
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
-import { trustedPem } from '../../gateway/access/kept-authority.js';
-import { kubeconfig, leadsTo } from '../../gateway/access/kubeconfig.js';
+import { trustedPem } from '../../gateway/access/stored-ca.js';
+import { kubeconfig, kubeconfigMatches } from '../../gateway/access/kubeconfig.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 
 /** The name of the cluster in ./.troupe, and of an unnamed cluster on NATS and Redis. */
@@ -27,7 +27,7 @@ export function writeKubeconfig(
 ): string {
   const file = path.join(dataFolder, 'admin.kubeconfig');
   const facts = { server: url, caPem: trustedPem(ca), user: admin, name: cluster ?? clusterNameOf(dataFolder) };
-  if (!existsSync(file) || !leadsTo(readFileSync(file, 'utf8'), facts))
+  if (!existsSync(file) || !kubeconfigMatches(readFileSync(file, 'utf8'), facts))
     writeFileAtomicSync(file, kubeconfig(facts), 0o600);
   chmodSync(file, 0o600);
   return file;

@@ -1,11 +1,11 @@
 /** Renews the serving and admin certificates while the process runs, because it may outlive them. */
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
-import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
-import { trustedPem } from '../../gateway/access/kept-authority.js';
+import { isValidAt, validityOf } from '../../gateway/access/certificate-lifetime.js';
+import { trustedPem } from '../../gateway/access/stored-ca.js';
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import type { TlsFiles } from '../../gateway/http/https-server.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
-import { eachDay } from '../../runtime/process/each-day.js';
+import { runDaily } from '../../runtime/process/run-daily.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { type ServedCluster, writeKubeconfig } from './kubeconfig-file.js';
 
@@ -63,7 +63,7 @@ export function followCertificates(
     current = next;
     periods = periodsOf(next);
   };
-  const end = eachDay(clock, () => {
+  const end = runDaily(clock, () => {
     renew().catch((error: Error) => logger.warn({ error: error.message }, 'failed to renew certificates'));
   });
   cleanups.push(end);

@@ -45,9 +45,9 @@ const chainVerifiers = (verifiers: readonly TokenVerifier[]): TokenVerifier => (
 });
 
 async function loadTokenFile(file: string): Promise<TokenVerifier> {
-  const { ListedTokens } = await import('../../gateway/access/listed-tokens.js');
+  const { StaticTokens } = await import('../../gateway/access/static-tokens.js');
   try {
-    return new ListedTokens(readFileSync(file, 'utf8'));
+    return new StaticTokens(readFileSync(file, 'utf8'));
   } catch (error) {
     throw new Error(`--token-auth-file ${file}: ${(error as Error).message}`);
   }

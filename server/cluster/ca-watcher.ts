@@ -1,6 +1,6 @@
 /** Lets hosts and gateways pick up a CA rotation (`troupe certs rotate-ca`) within seconds, without a restart. */
 import type { ClusterCertificates, RecordStore } from '../../gateway/access/certificates.js';
-import { trustedPem } from '../../gateway/access/kept-authority.js';
+import { trustedPem } from '../../gateway/access/stored-ca.js';
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { ControllerHost } from '../../runtime/host/controller-host.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';

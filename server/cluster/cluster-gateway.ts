@@ -2,10 +2,10 @@
 import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import type { GatewayServer } from '../../gateway/gateway-server.js';
-import { RefusalBook } from '../../runtime/writes/refusal-book.js';
+import { DenialReport } from '../../runtime/writes/denial-report.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
-import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
@@ -43,11 +43,11 @@ export class ClusterGateway {
   constructor(
     @inject(PORTS) private readonly ports: WiringPorts,
     @inject(ApiServerFactory) private readonly api: ApiServerFactory,
-    @inject(DefinitionFollower) private readonly definitions: DefinitionFollower,
+    @inject(CrdWatcher) private readonly definitions: CrdWatcher,
     @inject(TypeCaches) private readonly caches: TypeCaches,
     @inject(LiveViews) private readonly views: LiveViews,
     @inject(ComponentClients) private readonly clients: ComponentClients,
-    @inject(RefusalBook) private readonly denials: RefusalBook,
+    @inject(DenialReport) private readonly denials: DenialReport,
     @inject(RemoteApis) private readonly apis: RemoteApis,
   ) {}
 

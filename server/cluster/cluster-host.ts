@@ -4,7 +4,7 @@ import { inject, injectable } from 'tsyringe';
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
 import { type RunningHost } from '../../runtime/host/start-host.js';
-import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import { ClusterControllers } from '../wiring/cluster-controllers.js';
 import { type ClusterFacts, ClusterActors } from '../wiring/cluster-actors.js';
 import { ShardHost } from './shard-host.js';
@@ -27,7 +27,7 @@ export class ClusterHostFactory {
     @inject(ShardHost) private readonly host: ShardHost,
     @inject(ClusterActors) private readonly actors: ClusterActors,
     @inject(ClusterControllers) private readonly controllers: ClusterControllers,
-    @inject(DefinitionFollower) private readonly definitions: DefinitionFollower,
+    @inject(CrdWatcher) private readonly definitions: CrdWatcher,
     @inject(BatchingEventRecorder) private readonly events: BatchingEventRecorder,
     @inject(EventExpiry) private readonly expiry: EventExpiry,
   ) {}

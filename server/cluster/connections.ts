@@ -7,7 +7,7 @@ import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
-import { StoreAwayError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
+import { StoreUnavailableError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
 import { loadEncryption } from '../control-plane/encryption.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 import { createBusErrorReporter } from './bus-error-reporter.js';
@@ -59,7 +59,7 @@ export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promis
 /** The store may become unavailable again during startup. Every startup step is safe to repeat. */
 const isTransient = (error: unknown): boolean =>
   (error as { mayComeLater?: boolean }).mayComeLater ??
-  (error instanceof StoreAwayError || error instanceof UnknownOutcomeError);
+  (error instanceof StoreUnavailableError || error instanceof UnknownOutcomeError);
 
 /** Retries `open` for as long as it fails with a transient error. */
 export async function retryUntilAvailable<T>({ clock, progress }: ProcessPorts, open: () => Promise<T>): Promise<T> {

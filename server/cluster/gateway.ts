@@ -2,7 +2,7 @@
  * `troupe gateway`: a process that serves the Kubernetes API. Gateways are stateless: any number can start, before or
  * after the hosts.
  */
-import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
 import { type AuthorizationMode, createAuthorization } from '../auth/authorization.js';
@@ -68,7 +68,7 @@ export async function startGateway(
   const ports = { ...life, bus, store, incarnation: name, plugIns, plugInChoice, auditedClient };
   const sharing = readerSharing(ports);
   const container = createContainer(ports, sharing);
-  life.cleanups.push(() => stopFollowing(container.resolve(DefinitionFollower), sharing));
+  life.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const tokens = await openServiceAccountTokens(
     store,
     container.resolve(BoundObjectChecker),

@@ -1,15 +1,15 @@
 /** `troupe host`: a process that runs actors. Any number of hosts share the work. */
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
-import { KeptFrontProxy } from '../../gateway/access/front-proxy.js';
-import { firstPemOf, signerOfClients, trustedPem } from '../../gateway/access/kept-authority.js';
+import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
+import { firstPemOf, clientSigner, trustedPem } from '../../gateway/access/stored-ca.js';
 import { HostAdmin } from '../../runtime/host/admin.js';
 import { AdminFaults } from '../../runtime/host/admin-faults.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
-import { incarnationOf } from '../../runtime/shards/host-leases.js';
+import { formatIncarnation } from '../../runtime/shards/host-leases.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
-import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { type AdmissionFlags, loadPluginSelection } from '../admission/admission-flags.js';
 import { type AuditFlags, loadAudit } from '../audit/audit-flags.js';
@@ -94,7 +94,7 @@ export async function startHostProcess(
   life.cleanups.push(() => nats.close());
   const chaos = options.allowChaos ? new ChaosDoor(nats, identity, life) : undefined;
   const bus = chaos?.bus ?? nats;
-  const incarnation = incarnationOf(name, Buffer.from(life.random.bytes(8)).toString('hex'));
+  const incarnation = formatIncarnation(name, Buffer.from(life.random.bytes(8)).toString('hex'));
   const store = await openStore(options, { incarnation }, life);
   life.cleanups.push(() => store.close());
   await retryUntilAvailable(life, () => recordChaos(store, options));
@@ -108,7 +108,7 @@ export async function startHostProcess(
   const ports = { ...life, bus, store, incarnation };
   const sharing = hostSharing(ports, { host: name, leases, isWatched });
   const container = createContainer(ports, sharing);
-  life.cleanups.push(() => stopFollowing(container.resolve(DefinitionFollower), sharing));
+  life.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const caches = container.resolve(TypeCaches);
   const tokens = await openServiceAccountTokens(store, container.resolve(BoundObjectChecker), life, life.tokenRules);
   const clusterHost = await container.resolve(ClusterHostFactory).start(sharing, {
@@ -117,8 +117,8 @@ export async function startHostProcess(
     },
     rangesSeed: firstPemOf(ca),
     tokens: podTokens(tokens, caches),
-    csrSigner: createCsrSigner(life, container.resolve(LiveViews), () => signerOfClients(ca)),
-    frontProxy: container.resolve(KeptFrontProxy),
+    csrSigner: createCsrSigner(life, container.resolve(LiveViews), () => clientSigner(ca)),
+    frontProxy: container.resolve(CachedFrontProxy),
     scheduler,
     serviceRange,
     podRanges,

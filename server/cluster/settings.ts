@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { BusCredentials } from '../../bus/nats/connect.js';
-import { userKeyOf } from '../../bus/user-keys.js';
+import { parseUserSeed } from '../../bus/user-keys.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import type { EncryptionOptions } from '../control-plane/encryption.js';
 import { machineName } from '../node/machine.js';
@@ -132,7 +132,7 @@ function readSecret(file: string | undefined, variable: string): string | undefi
 
 function readSeed(file: string): string {
   try {
-    return userKeyOf(readText(file)).seed;
+    return parseUserSeed(readText(file)).seed;
   } catch (error) {
     if (error instanceof SettingsError) throw error;
     throw new SettingsError(

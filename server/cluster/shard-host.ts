@@ -13,8 +13,8 @@ import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import type { HostMembership } from '../../runtime/shards/host-membership.js';
 import { OwnedShards } from '../../runtime/shards/owned-shards.js';
-import { homesOf } from '../../runtime/shards/ranking.js';
-import { LentViews } from '../../runtime/views/lent-views.js';
+import { collectHomes } from '../../runtime/shards/ranking.js';
+import { ScopedViews } from '../../runtime/views/scoped-views.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { ControllerRunners } from '../wiring/controller-runners.js';
@@ -47,7 +47,7 @@ export class ShardHost {
     return startHost({
       ...this.ports,
       membership,
-      homes: homesOf(actors, controllers),
+      homes: collectHomes(actors, controllers),
       actors: this.actors,
       controllers: new ControllerHost({ ...this.ports, shards: controllers, run }),
       kinds: this.kinds,
@@ -61,7 +61,7 @@ export class ShardHost {
 
   /** Runs the controllers of one shard. Their views are released when they stop. */
   #runShardControllers(controllers: readonly Controller[]): RunningController {
-    const views = new LentViews(this.views);
+    const views = new ScopedViews(this.views);
     const runners = controllers.map((controller) => this.runners.create(controller, views));
     return {
       async start() {

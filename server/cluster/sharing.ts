@@ -3,9 +3,9 @@
  * differs from the embedded control plane.
  */
 import { SharedHeartbeats } from '../../actors/node-links/shared-heartbeats.js';
-import { askIds } from '../../runtime/actor/ask-ids.js';
+import { createAskIdGenerator } from '../../runtime/actor/ask-ids.js';
 import { ChangePublisher } from '../../runtime/host/change-publisher.js';
-import type { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import type { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import type { HostLeases } from '../../runtime/shards/host-leases.js';
 import { HostMembership } from '../../runtime/shards/host-membership.js';
 import { ChangeFeeds, type FeedPorts } from '../../runtime/views/change-feeds.js';
@@ -24,11 +24,11 @@ export interface HostSharing extends ReaderSharing {
 export function readerSharing(ports: FeedPorts): ReaderSharing {
   const feeds = new ChangeFeeds(ports);
   ports.bus.onGap(() => feeds.lookAgain());
-  return { feeds, caches: { soleWriter: false, feeds }, asking: { newId: askIds(ports.random) } };
+  return { feeds, caches: { soleWriter: false, feeds }, asking: { newId: createAskIdGenerator(ports.random) } };
 }
 
 /** Stops following CRDs and change feeds. */
-export function stopFollowing(definitions: DefinitionFollower, { feeds }: ReaderSharing): void {
+export function stopFollowing(definitions: CrdWatcher, { feeds }: ReaderSharing): void {
   definitions.stop();
   feeds.stop();
 }

@@ -7,13 +7,13 @@ import { inject, injectable } from 'tsyringe';
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
-import { AskingClient } from '../../runtime/writes/asking-client.js';
+import { ActorResourceClient } from '../../runtime/writes/actor-resource-client.js';
 import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { ActorHost } from '../../runtime/host/actor-host.js';
 import { Markers } from '../../runtime/host/markers.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
-import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ControllerRunner } from '../../runtime/reconcile/controller-runner.js';
@@ -39,8 +39,8 @@ export class ControlPlane {
     @inject(TypeCaches) readonly caches: TypeCaches,
     @inject(BusDirectory) readonly directory: BusDirectory,
     @inject(ComponentClients) readonly clients: ComponentClients,
-    @inject(AskingClient) private readonly unaudited: AskingClient,
-    @inject(DefinitionFollower) private readonly definitions: DefinitionFollower,
+    @inject(ActorResourceClient) private readonly unaudited: ActorResourceClient,
+    @inject(CrdWatcher) private readonly definitions: CrdWatcher,
     @inject(OwnedShards) private readonly shards: OwnedShards,
     @inject(ResourceHost) private readonly resources: ResourceHost,
     @inject(ActorHost) private readonly actors: ActorHost,
@@ -51,7 +51,7 @@ export class ControlPlane {
   ) {}
 
   /** For tests and benchmarks: unlike those of `clients`, this one is not audited. */
-  clientFor(component: string): AskingClient {
+  clientFor(component: string): ActorResourceClient {
     return this.unaudited.as(systemOriginator(component));
   }
 

@@ -1,7 +1,7 @@
 /** Reads the `--encryption-config` file, in YAML or JSON. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { encryptionConfiguration } from '../../runtime/snapshots/encryption/encryption-configuration.js';
+import { parseEncryptionConfiguration } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import { ConfigurationError } from '../../runtime/snapshots/encryption/field-errors.js';
 import type { EncryptionFile } from '../../runtime/snapshots/encryption/open-encryption.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
@@ -23,7 +23,7 @@ export function encryptionFile(name: string): EncryptionFile {
     },
     parse(text) {
       try {
-        return encryptionConfiguration(readSettings(text, texts));
+        return parseEncryptionConfiguration(readSettings(text, texts));
       } catch (error) {
         const problems = error instanceof ConfigurationError ? error.problems : [(error as Error).message];
         throw new Error(problems.map((problem, i) => (i === 0 ? `${file}: ${problem}` : `  ${problem}`)).join('\n'));

@@ -7,7 +7,7 @@ import { AlreadyExistsError, ConflictError } from '../../schemas/errors.js';
 import { withApiAddresses } from '../../schemas/kinds/core/api-service-objects.js';
 import { type NewObject, withDialableServer } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { reconcileDefaultRole } from '../../schemas/kinds/access/reconcile-default-role.js';
-import { reconciledFlow } from '../../schemas/kinds/flow-control/reconciled-flow.js';
+import { reconcileFlowControlObject } from '../../schemas/kinds/flow-control/reconcile-flow-control.js';
 import { withSecondRange } from '../../schemas/kinds/networking/service-cidr.js';
 import { kindByGvk } from '../../schemas/kind-registry.js';
 import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
@@ -43,7 +43,7 @@ async function ensure(caches: ResourceCaches, client: ResourceClient, object: Dr
 
 async function update(client: ResourceClient, type: string, existing: KubeObject, object: Draft): Promise<void> {
   const role = reconcileDefaultRole(existing, object as NewObject);
-  const flow = reconciledFlow(existing, object);
+  const flow = reconcileFlowControlObject(existing, object);
   const ranges = withSecondRange(existing, object);
   const info = withDialableServer(existing, object as NewObject);
   const wanted = [role, flow, ranges, info].find((one) => one !== existing) ?? withApiAddresses(existing, object);

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import {
-  schedulerConfiguration,
+  parseSchedulerConfiguration,
   SchedulerConfigurationError,
 } from '../../actors/scheduler/profiles/scheduler-configuration.js';
 import { defaultRebalancing } from '../../actors/scheduler/rebalancing/rebalance-settings.js';
@@ -25,7 +25,7 @@ export function loadSchedulerConfiguration({
 /** Throws an Error with one line per problem, the first prefixed with the file's name. */
 export function readSchedulerConfig(file: string): SchedulerConfiguration {
   try {
-    return schedulerConfiguration(readSettings(readFileSync(file)));
+    return parseSchedulerConfiguration(readSettings(readFileSync(file)));
   } catch (error) {
     if (error instanceof SchedulerConfigurationError) {
       const [first = '', ...more] = error.problems;

@@ -6,9 +6,9 @@ import path from 'node:path';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
-import { KeptFrontProxy } from '../../gateway/access/front-proxy.js';
+import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -67,7 +67,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly nodeGraceMs?: number | undefined;
   readonly serviceRanges?: ServiceRanges | undefined;
   /** Admission plugins that run after the built-in ones. */
-  readonly plugIns?: readonly AdmissionPlugIn[];
+  readonly plugIns?: readonly AdmissionPlugin[];
 }
 
 export interface EmbeddedCluster {
@@ -134,7 +134,7 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
     rangesSeed: certificates.ca.firstPem,
     tokens: podTokens(tokens, caches),
     csrSigner: createCsrSigner(life, container.resolve(LiveViews), () => certificates.ca),
-    frontProxy: container.resolve(KeptFrontProxy),
+    frontProxy: container.resolve(CachedFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,
     nodeGraceMs: options.nodeGraceMs,

@@ -56,7 +56,7 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   removeRunFile(dataFolder);
   if (keepPods)
     return `Pods keep running. \`${commandLine('up', dataFlag(dataFolder))}\` manages them again, with the same or different flags.`;
-  await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(dataFolder);
+  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(dataFolder);
   const cleanup = new DockerCleanup(dataFolder, progress);
   await cleanup.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
   try {
@@ -77,9 +77,9 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
 async function cleanUpKubeletDirectory(dataFolder: string, purge: boolean | undefined): Promise<void> {
   if (process.geteuid?.() !== 0) return;
   const { removePodDirectories } = await import('../../node-agent/volumes/csi/kubelet-pod-directories.js');
-  const { kubeletFolder, leaveKubeletFolder } = await import('../../node-agent/volumes/csi/kubelet-folder.js');
+  const { kubeletFolder, releaseKubeletDirectory } = await import('../../node-agent/volumes/csi/kubelet-directory.js');
   await removePodDirectories(kubeletFolder, dataFolder);
-  if (purge) await leaveKubeletFolder(kubeletFolder, dataFolder);
+  if (purge) await releaseKubeletDirectory(kubeletFolder, dataFolder);
 }
 
 /** Asks for confirmation. Throws in a non-interactive session. */

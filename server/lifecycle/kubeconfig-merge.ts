@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap } from 'yaml';
-import { makeFolder } from '../../runtime/process/make-folder.js';
+import { makeFolder } from '../../runtime/process/make-directory.js';
 import { shellWord } from '../process/command-line.js';
 import { editLockedFile } from '../process/locked-file.js';
 import type { Progress } from '../process/progress.js';

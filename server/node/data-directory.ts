@@ -4,10 +4,10 @@
  */
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { logsFolder, pulledImagesFile } from '../../node-agent/housekeeping/care-files.js';
+import { logsDirectory, pulledImagesFile } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-folders.js';
-import { makeFolder } from '../../runtime/process/make-folder.js';
+import { makeFolder } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
@@ -17,7 +17,7 @@ import { networkFile, policyCheckpointFile } from './machine-network.js';
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
  */
 const markerFiles = ['run.json', 'admin.kubeconfig', 'cluster-id'];
-const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsFolder, ...dnsFiles];
+const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsDirectory, ...dnsFiles];
 const clusterFiles = [
   ...markerFiles,
   ...machineFiles,

@@ -2,7 +2,7 @@
 import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
-import type { NodeAgentOptions } from '../../node-agent/node/agent-parts.js';
+import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
 import type { RootProcessOptions } from '../../node-agent/containers/docker-root-process.js';
 import type { NodePlugins, NodePluginsParts } from '../../node-agent/volumes/csi/node-plugins.js';
@@ -204,7 +204,7 @@ async function nodePlugins(
 async function publishedVolumes({ dataFolder, logger }: MachineDependencies): Promise<PublishedVolumes> {
   const [{ PublishedVolumes: Volumes }, { kubeletFolder }] = await Promise.all([
     import('../../node-agent/volumes/published-volumes.js'),
-    import('../../node-agent/volumes/csi/kubelet-folder.js'),
+    import('../../node-agent/volumes/csi/kubelet-directory.js'),
   ]);
   return new Volumes({ root: kubeletFolder, dataFolder: path.resolve(dataFolder), logger });
 }

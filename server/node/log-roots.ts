@@ -3,7 +3,7 @@
  * Engine.
  */
 import path from 'node:path';
-import { logsFolder } from '../../node-agent/housekeeping/care-files.js';
+import { logsDirectory } from '../../node-agent/housekeeping/housekeeping-files.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import type { Clock } from '../../runtime/process/clock.js';
 
@@ -11,17 +11,17 @@ const machinesSocket = /^(\/var)?\/run\/docker\.sock$/;
 
 /** The second directory is the fallback for when another kubelet uses the first. */
 export function logRootsOf(docker: DockerAddress, dataFolder: string): readonly [wanted: string, spare: string] {
-  const spare = path.join(dataFolder, logsFolder);
+  const spare = path.join(dataFolder, logsDirectory);
   const isMachines = 'socketPath' in docker && machinesSocket.test(docker.socketPath) && process.geteuid?.() === 0;
   return [isMachines ? '/var/log' : spare, spare];
 }
 
 /** Removes links to the logs of deleted containers. Never rejects. */
 export async function removeLogLinks(docker: DockerAddress, dataFolder: string, clock: Clock): Promise<void> {
-  const [{ removeDeadLinks }, { logFolderIn }] = await Promise.all([
+  const [{ removeDeadLinks }, { getLogDirectory }] = await Promise.all([
     import('../../node-agent/housekeeping/log-links.js'),
     import('../../node-agent/containers/docker-cleanup.js'),
   ]);
-  const folder = await logFolderIn(docker, clock).catch(() => undefined);
+  const folder = await getLogDirectory(docker, clock).catch(() => undefined);
   if (folder) for (const root of new Set(logRootsOf(docker, dataFolder))) await removeDeadLinks(root, folder);
 }

@@ -2,9 +2,9 @@
  * Configures the agent's housekeeping. It follows the kubelet, with laxer limits under `troupe up`, where the machine
  * is often the user's own.
  */
-import type { OpenCare } from '../../node-agent/node/late-care.js';
-import type { UpkeepOptions } from '../../node-agent/housekeeping/machine-upkeep.js';
-import { type Threshold, thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
+import type { LoadHousekeeping } from '../../node-agent/node/lazy-housekeeping.js';
+import type { HousekeepingOptions } from '../../node-agent/housekeeping/node-housekeeping.js';
+import { type Threshold, parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { evictionDefaults } from '../flags/eviction-defaults.js';
 import { logRootsOf } from './log-roots.js';
@@ -14,7 +14,7 @@ import type { Progress } from '../process/progress.js';
 const LAPTOP_FREE_BYTES = { least: 2 * 1024 ** 3, enough: 3 * 1024 ** 3 };
 
 export const defaultThresholds = (isControlPlane = false): readonly Threshold[] =>
-  thresholdsIn(evictionDefaults[isControlPlane ? 'up' : 'node']);
+  parseThresholds(evictionDefaults[isControlPlane ? 'up' : 'node']);
 
 export interface HousekeepingContext {
   readonly dataFolder: string;
@@ -26,12 +26,12 @@ export interface HousekeepingContext {
 export function createHousekeeping(
   docker: DockerAddress,
   { dataFolder, isControlPlane, progress }: HousekeepingContext,
-  more: Pick<UpkeepOptions, 'thresholds' | 'shutdownSeconds'>,
-): OpenCare {
+  more: Pick<HousekeepingOptions, 'thresholds' | 'shutdownSeconds'>,
+): LoadHousekeeping {
   const images = { highPercent: 85, lowPercent: 80, ...(isControlPlane && { freeBytes: LAPTOP_FREE_BYTES }) };
   const logs = { roots: logRootsOf(docker, dataFolder), say: progress.say.bind(progress) };
   return async (agent) => {
-    const { MachineUpkeep } = await import('../../node-agent/housekeeping/machine-upkeep.js');
-    return new MachineUpkeep({ dataFolder, images, logs, ...more }, agent);
+    const { NodeHousekeeping } = await import('../../node-agent/housekeeping/node-housekeeping.js');
+    return new NodeHousekeeping({ dataFolder, images, logs, ...more }, agent);
   };
 }

@@ -5,7 +5,7 @@
  */
 import { existsSync, rmSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
+import type { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
 import type { PodInterfaces } from '../../node-agent/containers/pod-interfaces.js';
 import type { NftHostPorts } from '../../node-agent/network/host-ports/nft-host-ports.js';
 import type { NodeNetwork, NodeNetworkOptions } from '../../node-agent/network/node-network.js';
@@ -62,7 +62,7 @@ export interface MachineNetwork {
    * they have IPv6.
    */
   follow(
-    feeds: HeardFeeds,
+    feeds: FeedSubscriptions,
     node: string,
     placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodeNetworkContext>,
   ): Promise<void>;

@@ -1,7 +1,7 @@
 /** Starts this process's nodes: one agent on Docker, or any number of simulated ones. */
 import { hostname } from 'node:os';
 import { type Bus, NoResponderError } from '../../bus/bus.js';
-import type { NodeAgentOptions } from '../../node-agent/node/agent-parts.js';
+import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { SimulatedShape } from '../../node-agent/node/simulated-fleet.js';
 import type { Threshold } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
@@ -13,7 +13,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import { FLAG_LABELS_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
-import { STANDS_IN_FOR } from '../../schemas/kinds/storage/folder-volumes.js';
+import { STANDS_IN_FOR } from '../../schemas/kinds/storage/directory-volumes.js';
 import { dns1123Subdomain, labelValue } from '../../schemas/meta/names.js';
 import type { IngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import type { NetworkSwitch } from './machine-network.js';

@@ -2,8 +2,8 @@
  * Previews what `--network on` would change in a cluster created by an older version, so that the administrator can
  * review it before ports open or traffic is blocked.
  */
-import type { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
-import { heardOnce } from '../../node-agent/feeds/heard-once.js';
+import type { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
+import { waitForFeed } from '../../node-agent/feeds/wait-for-feed.js';
 import { policyFeed, readPolicies } from '../../networking/policies/policy-feed.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { portText } from '../../networking/services/frontends.js';
@@ -15,12 +15,12 @@ import { formatNames } from '../control-plane/policy-switch.js';
  * its policies elsewhere; a node of a multi-node cluster knows only those of its own pods.
  */
 export function previewNetworkSwitch(
-  feeds: Pick<HeardFeeds, 'hear'>,
+  feeds: Pick<FeedSubscriptions, 'hear'>,
   { clock, progress, isMultiNode }: Pick<MachineDependencies, 'clock' | 'progress' | 'isMultiNode'>,
 ): () => Promise<void> {
   const [services, policies] = [feeds.hear(serviceFeed), isMultiNode ? feeds.hear(policyFeed) : undefined];
   return async () => {
-    await Promise.all([heardOnce(services, clock), policies && heardOnce(policies, clock)]);
+    await Promise.all([waitForFeed(services, clock), policies && waitForFeed(policies, clock)]);
     const ports = [...services.items].flatMap(([key, service]) => openingText(key, service) ?? []).sort();
     if (ports.length > 0) progress.say(`--network on would open these ports on this machine: ${formatNames(ports)}.`);
     const chains = [...readPolicies(policies?.items ?? new Map()).policies.keys()];

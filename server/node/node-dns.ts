@@ -17,7 +17,7 @@ export async function externalDnsAddress(deps: MachineDependencies, hasNetwork: 
     deps.progress.say('Cluster DNS is disabled: --dns external requires Service routing (--network on, as root).');
     return undefined;
   }
-  await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(deps.dataFolder);
+  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(deps.dataFolder);
   return dnsAddress(apiServiceOf(deps.serviceRange).host);
 }
 

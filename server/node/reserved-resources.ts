@@ -1,6 +1,6 @@
 /** The resources of a node that are not allocatable to pods. */
 import { leastOf, type Threshold } from '../../node-agent/housekeeping/thresholds.js';
-import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
+import { amountsOf } from '../../schemas/kinds/pod/pod-requests.js';
 
 type Quantities = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 /** Selects the container runtime: Docker if it is running or can be installed, otherwise the simulated runtime. */
-import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
+import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
 import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
@@ -50,7 +50,7 @@ export async function resolveMachineOptions(
   const options = withPersistedDefaults(choice, persisted, dataFolder);
   const upstream = await upstreamOf(options);
   const reserved = options.systemReserved === undefined ? undefined : parseSystemReserved(options.systemReserved);
-  const thresholds = options.evictionHard === undefined ? undefined : thresholdsIn(options.evictionHard);
+  const thresholds = options.evictionHard === undefined ? undefined : parseThresholds(options.evictionHard);
   const shutdownSeconds = await secondsOf(options);
   const providers = await providersOf(options);
   const { nodes = 1, nodeShapes } = options;

@@ -4,8 +4,8 @@ import { inject, injectable } from 'tsyringe';
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
-import { setOwnersGuards } from '../../runtime/host/owner-guards.js';
-import { LentViews } from '../../runtime/views/lent-views.js';
+import { setGuardsIfOwner } from '../../runtime/host/owner-guards.js';
+import { ScopedViews } from '../../runtime/views/scoped-views.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { ComponentClients } from './component-clients.js';
 import type { Sharing, WiringPorts } from './wiring-ports.js';
@@ -27,10 +27,10 @@ export class ActorContexts {
     const { bus, store, clock, random, turn } = this.ports;
     const client = this.clients.clientOf(actorOriginator(type, name));
     const [directory, events] = [this.directory, this.events.by(client)];
-    const views = new LentViews(this.views);
+    const views = new ScopedViews(this.views);
     const end = () => views.end();
     const setGuards: ActorContext['setGuards'] = (guarded, guards) =>
-      this.sharing ? setOwnersGuards(store, { type, name, token }, guarded, guards) : store.setGuards(guarded, guards);
+      this.sharing ? setGuardsIfOwner(store, { type, name, token }, guarded, guards) : store.setGuards(guarded, guards);
     return { type, name, token, directory, client, views, events, clock, random, turn, bus, setGuards, end };
   }
 }

@@ -8,7 +8,7 @@ import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
-import { NodeFolders } from '../../runtime/reconcile/node-folders.js';
+import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import type { ClusterFacts } from './cluster-actors.js';
@@ -30,7 +30,7 @@ export class ClusterControllers {
     return controllerShards({
       kinds: this.kinds,
       heartbeats: this.heartbeats,
-      folders: new NodeFolders(this.ports.bus),
+      folders: new NodeDirectories(this.ports.bus),
       usage: this.usage,
       records: this.ports.store,
       tokens,

@@ -1,7 +1,7 @@
 /** API clients that write in the name of a control-plane component or an actor. */
 import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
-import { AskingClient } from '../../runtime/writes/asking-client.js';
+import { ActorResourceClient } from '../../runtime/writes/actor-resource-client.js';
 import type { RevisionsSeen } from '../../runtime/writes/object-asks.js';
 import type { Originator, ResourceClient } from '../../runtime/writes/resource-client.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
@@ -15,7 +15,7 @@ export class ComponentClients {
 
   constructor(
     @inject(PORTS) private readonly ports: WiringPorts,
-    @inject(AskingClient) private readonly unaudited: AskingClient,
+    @inject(ActorResourceClient) private readonly unaudited: ActorResourceClient,
     @inject(KindCatalog) private readonly kinds: KindCatalog,
   ) {}
 

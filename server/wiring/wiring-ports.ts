@@ -2,8 +2,8 @@
 import type { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import type { Bus } from '../../bus/bus.js';
 import type { DirectoryOptions } from '../../runtime/actor/bus-directory.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
-import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
+import type { PluginSelection } from '../../admission/plugin-selection.js';
 import type { Originator, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { CommitListener } from '../../runtime/host/group-commit.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
@@ -30,9 +30,9 @@ export interface WiringPorts {
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** Admission plugins that run after the built-in ones. */
-  readonly plugIns?: readonly AdmissionPlugIn[] | undefined;
+  readonly plugIns?: readonly AdmissionPlugin[] | undefined;
   /** The administrator's selection of built-in admission plugins. */
-  readonly plugInChoice?: PlugInChoice | undefined;
+  readonly plugInChoice?: PluginSelection | undefined;
   /** Absent if audit logging is off. */
   readonly auditedClient?: AuditedClientOf | undefined;
 }

@@ -14,30 +14,30 @@ import {
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
-import { KeptFrontProxy } from '../../gateway/access/front-proxy.js';
+import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { Admission } from '../../runtime/writes/admission.js';
-import { AskingClient } from '../../runtime/writes/asking-client.js';
+import { ActorResourceClient } from '../../runtime/writes/actor-resource-client.js';
 import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
 import { CreationGuards } from '../../runtime/writes/creation-guards.js';
-import { defaultPlugIns } from '../../admission/default-plug-ins.js';
-import { refusalsPublisher } from '../../runtime/writes/published-refusals.js';
-import { RefusalBook } from '../../runtime/writes/refusal-book.js';
-import { ProcessRights } from '../../admission/permissions/process-rights.js';
+import { defaultPlugins } from '../../admission/default-plugins.js';
+import { createDenialPublisher } from '../../runtime/writes/denial-publisher.js';
+import { DenialReport } from '../../runtime/writes/denial-report.js';
+import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
 import { ActorHost } from '../../runtime/host/actor-host.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { Markers } from '../../runtime/host/markers.js';
 import { newestTypes } from '../../runtime/host/newest-types.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
-import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { OwnedShards } from '../../runtime/shards/owned-shards.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
-import { postJsonOver } from '../../runtime/webhooks/post-json.js';
+import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { hiddenKinds, kinds } from '../../schemas/kind-registry.js';
 import { ActorContexts } from './actor-contexts.js';
 import { ComponentClients } from './component-clients.js';
@@ -77,8 +77,8 @@ function registerReading(container: DependencyContainer, ports: WiringPorts, sha
     return caches;
   });
   provide(container, LiveViews, () => new LiveViews(container.resolve(TypeCaches), clock));
-  provide(container, DefinitionFollower, () => {
-    return new DefinitionFollower({
+  provide(container, CrdWatcher, () => {
+    return new CrdWatcher({
       caches: container.resolve(TypeCaches),
       catalog: container.resolve(KindCatalog),
       clock,
@@ -90,14 +90,14 @@ function registerReading(container: DependencyContainer, ports: WiringPorts, sha
 /** Access to aggregated API servers. */
 function registerAggregation(container: DependencyContainer, ports: WiringPorts): void {
   const { bus, store, clock, random } = ports;
-  provide(container, KeptFrontProxy, () => new KeptFrontProxy(store, clock, random));
+  provide(container, CachedFrontProxy, () => new CachedFrontProxy(store, clock, random));
   provide(container, RemoteApis, () => new RemoteApis(container.resolve(TypeCaches)));
   provide(container, RemoteServers, () => {
     return new RemoteServers({
       bus,
       caches: container.resolve(TypeCaches),
       random,
-      frontProxy: container.resolve(KeptFrontProxy),
+      frontProxy: container.resolve(CachedFrontProxy),
     });
   });
 }
@@ -115,21 +115,25 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       directory: container.resolve(BusDirectory),
     };
     const [post, refusals, rights] = [
-      postJsonOver(bus),
-      container.resolve(RefusalBook),
-      container.resolve(ProcessRights),
+      createPostJson(bus),
+      container.resolve(DenialReport),
+      container.resolve(ProcessAuthorizer),
     ];
     return new Admission([
-      ...defaultPlugIns({ ...parts, clock, random, turn, post, refusals, rights, choice }),
+      ...defaultPlugins({ ...parts, clock, random, turn, post, refusals, rights, choice }),
       ...plugIns,
     ]);
   });
-  provide(container, ProcessRights, () => new ProcessRights(() => createRbacAuthorizer(container.resolve(LiveViews))));
-  provide(container, RefusalBook, () => {
+  provide(
+    container,
+    ProcessAuthorizer,
+    () => new ProcessAuthorizer(() => createRbacAuthorizer(container.resolve(LiveViews))),
+  );
+  provide(container, DenialReport, () => {
     const process = sharing ? ports.incarnation.replace(/~.*/, '-host') : '';
-    return new RefusalBook(
+    return new DenialReport(
       clock,
-      refusalsPublisher(() => container.resolve(ComponentClients).clientFor('gateway'), process, ports.logger),
+      createDenialPublisher(() => container.resolve(ComponentClients).clientFor('gateway'), process, ports.logger),
     );
   });
   provide(container, CreationGuards, () => {
@@ -139,7 +143,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       ((name: string) => createNamespace(container.resolve(ComponentClients).clientFor('gateway'), name));
     return new CreationGuards(container.resolve(TypeCaches), provided);
   });
-  provide(container, AskingClient, () => {
+  provide(container, ActorResourceClient, () => {
     const catalog = container.resolve(KindCatalog);
     const parts = {
       directory: container.resolve(BusDirectory),
@@ -152,7 +156,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       kindByType: (type: string) => catalog.byType(type),
       repeats: sharing !== undefined,
     };
-    return new AskingClient(parts, systemOriginator('control-plane'));
+    return new ActorResourceClient(parts, systemOriginator('control-plane'));
   });
 }
 

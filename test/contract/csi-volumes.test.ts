@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import type { CsiVolume } from '../../node-agent/volumes/csi/csi-volume.js';
 import type { CsiSources } from '../../node-agent/volumes/csi/csi-volumes.js';
-import { NodePlugins, type ToldDrivers } from '../../node-agent/volumes/csi/node-plugins.js';
-import { nodeCan } from '../../node-agent/volumes/csi/csi-messages.js';
+import { NodePlugins, type DriverReport } from '../../node-agent/volumes/csi/node-plugins.js';
+import { nodeCapabilities } from '../../node-agent/volumes/csi/csi-messages.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { mountsBelow, unmountBelow } from '../../node-agent/volumes/mounts.js';
 import { SystemClock } from '../../runtime/process/clock.js';
@@ -51,7 +51,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
   const root = join(folder, 'kubelet');
   const driver = driverIn(root, join(folder, 'disks'));
   const facts: { now: CsiVolumeInfo } = { now: { secrets: { stage: { key: 's' } }, claimedBytes: 2_000 } };
-  const told: { drivers?: ToldDrivers; grown: number } = { grown: 0 };
+  const told: { drivers?: DriverReport; grown: number } = { grown: 0 };
   const agents: NodePlugins[] = [];
   const sources: CsiSources = {
     facts: async () => facts.now,
@@ -63,7 +63,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
   };
   /** What the one before had in memory is lost; what it waits for never comes. */
   const start = async (bootId = 'boot-1') => {
-    const tell = async (drivers: ToldDrivers) => void (told.drivers = drivers);
+    const tell = async (drivers: DriverReport) => void (told.drivers = drivers);
     delete told.drivers;
     const agent = new NodePlugins({ dataFolder: folder, root, clock, logger, bootId, tell, asRoot: performRootTask });
     agents.push(agent);
@@ -214,7 +214,7 @@ asRoot(
 asRoot(
   'an inline volume needs a driver that has such, is not staged, and is given to the fsGroup by its policy',
   async (t) => {
-    const { driver, facts, sources, start, mounts } = await aMachine(t, folders([nodeCan.stage]));
+    const { driver, facts, sources, start, mounts } = await aMachine(t, folders([nodeCapabilities.stage]));
     const volumes = await start();
     const inline = aVolume({ isInline: true, name: 'scratch', handle: 'csi-1' });
     const group = { gid: 2_000, readOnly: false };

@@ -1,7 +1,7 @@
 /** Applies the admission plugins' defaults to a new pod in place, to test their rules together. */
-import { giveTolerations } from '../../admission/plugins/default-toleration-seconds.js';
-import { givePriority } from '../../admission/plugins/priority.js';
-import { giveAccount } from '../../admission/plugins/service-account.js';
+import { addDefaultTolerations } from '../../admission/plugins/default-toleration-seconds.js';
+import { setPriority } from '../../admission/plugins/priority.js';
+import { applyServiceAccount } from '../../admission/plugins/service-account.js';
 import { admitRuntimeClass } from '../../schemas/kinds/core/runtime-class-admission.js';
 import type { RuntimeClass } from '../../schemas/kinds/core/runtime-class.js';
 import type { Pod, PriorityClass, ServiceAccount } from '../../schemas/meta/object.js';
@@ -15,8 +15,8 @@ interface Facts {
 
 export function admitPod(pod: Pod, { serviceAccount, priorityClasses, runtimeClass, suffix }: Facts): void {
   pod.spec = { ...pod.spec };
-  giveAccount(pod, serviceAccount, suffix);
-  givePriority(pod, priorityClasses);
-  giveTolerations(pod);
+  applyServiceAccount(pod, serviceAccount, suffix);
+  setPriority(pod, priorityClasses);
+  addDefaultTolerations(pod);
   admitRuntimeClass(pod, runtimeClass);
 }

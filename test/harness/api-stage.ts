@@ -1,5 +1,5 @@
 /** The API of a whole in-memory control plane, without sockets, for tests of several components together. */
-import { NodeFolders } from '../../runtime/reconcile/node-folders.js';
+import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import { controllers } from '../../actors/controllers/registry.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
 import { StoreNamespaceGuards } from '../../server/wiring/cluster-controllers.js';
@@ -7,8 +7,8 @@ import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
 import { authenticated } from '../../gateway/access/user.js';
 import { GatewayCore, type GatewayOptions } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
-import { ProcessRights } from '../../admission/permissions/process-rights.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
+import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { FakeSink } from '../unit/gateway/fakes.js';
 import { type Ask, askerOf, gatewayOptions } from '../unit/gateway/on-stage.js';
@@ -32,7 +32,7 @@ export class ApiStage {
     t: { teardown(end: () => void): void },
     options: {
       controllers?: readonly string[];
-      plugIns?: readonly AdmissionPlugIn[];
+      plugIns?: readonly AdmissionPlugin[];
       /** Serves the types whose definitions are created on first use. */
       isOffering?: true;
     } & Pick<GatewayOptions, 'post' | 'podBinder' | 'podStreams' | 'authorizer'> = {},
@@ -42,7 +42,7 @@ export class ApiStage {
     const { clock, controlPlane, store } = stage;
     t.teardown(() => controlPlane.stop());
     const { kinds } = controlPlane;
-    stage.container.resolve(ProcessRights).follow(options.authorizer ?? new AllowAuthenticated());
+    stage.container.resolve(ProcessAuthorizer).follow(options.authorizer ?? new AllowAuthenticated());
     const offering = { catalog: kinds, caches: controlPlane.caches, client: controlPlane.clientFor('gateway'), clock };
     const core = new GatewayCore({
       ...gatewayOptions(controlPlane),
@@ -55,7 +55,7 @@ export class ApiStage {
     const all = controllers({
       kinds,
       heartbeats,
-      folders: new NodeFolders(stage.bus),
+      folders: new NodeDirectories(stage.bus),
       usage: { of: async () => undefined },
       records: store,
       namespaceGuards: new StoreNamespaceGuards(store),

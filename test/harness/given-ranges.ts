@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
+import { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
 import { runProgram } from '../../node-agent/network/machine-program.js';
 import { ClusterNetwork, type OwnRanges } from '../../node-agent/network/machines/cluster-network.js';
 import { linkEnd } from '../../node-agent/network/machines/peer-lines.js';
@@ -49,7 +49,7 @@ async function facts(): Promise<Omit<MachineFacts, 'said'>> {
   return { addresses: addresses.sort(), passing: found(rules.join('\n'), /-s (\S+) -j ACCEPT/g) };
 }
 
-function tell<Item>(feeds: HeardFeeds, feed: FeedName<Item>, key: string, item: Item): void {
+function tell<Item>(feeds: FeedSubscriptions, feed: FeedName<Item>, key: string, item: Item): void {
   const heard = feeds.hear(feed);
   const page = { replaces: [heard.position], position: '1', page: 0, pages: 1, items: [[key, item] as const] };
   heard.hear({ kind: 'snapshot', feed: feed.name, ...page });
@@ -70,7 +70,7 @@ async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promis
     clock,
     logger: silentLogger,
   });
-  const feeds = new HeardFeeds({ bus: new MemoryBus(), clock, random: new SystemRandom() }, () => {});
+  const feeds = new FeedSubscriptions({ bus: new MemoryBus(), clock, random: new SystemRandom() }, () => {});
   await network.follow(feeds, 'a', async () => ({ node: 'a', addresses: [] }));
   tell(feeds, serviceRangeFeed, DEFAULT_SERVICE_CIDR, 'fd00:10:96::/112');
   if (isInTheWay) await runProgram('ip', ['-batch', '-'], `${IN_THE_WAY.join('\n')}\n`);

@@ -2,8 +2,8 @@
 import type { DependencyContainer } from 'tsyringe';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
-import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
+import type { PluginSelection } from '../../admission/plugin-selection.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
@@ -23,8 +23,8 @@ export interface Stage {
 interface StageOptions {
   readonly logger?: Logger;
   /** These run after the built-in plugins. */
-  readonly plugIns?: readonly AdmissionPlugIn[] | undefined;
-  readonly plugInChoice?: PlugInChoice | undefined;
+  readonly plugIns?: readonly AdmissionPlugin[] | undefined;
+  readonly plugInChoice?: PluginSelection | undefined;
   /** A stopped stage whose store is reused. */
   readonly after?: Stage;
 }

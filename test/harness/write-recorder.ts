@@ -1,5 +1,5 @@
 /** An admission plugin that records every write in order. */
-import type { AdmissionPlugIn, AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import { splitKey } from '../../schemas/meta/object.js';
 
 export interface Sighting {
@@ -37,7 +37,7 @@ export class WriteRecorder {
   readonly sightings: Sighting[] = [];
   /** The distinct writes of system components since the start. */
   readonly ofSystem = new Map<string, SystemWrite>();
-  readonly plugIn: AdmissionPlugIn = {
+  readonly plugIn: AdmissionPlugin = {
     name: 'Recorder',
     looksAt: () => true,
     change: (request, round) => this.#note(request, round === 1 ? 'change 1' : 'change 2'),

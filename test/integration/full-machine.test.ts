@@ -13,10 +13,10 @@ import { MemoryBus } from '../../bus/memory-bus.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
-import type { MachineCare } from '../../node-agent/node/late-care.js';
+import type { Housekeeping } from '../../node-agent/node/lazy-housekeeping.js';
 import { NodeAgent } from '../../node-agent/node/node-agent.js';
-import { MachineUpkeep } from '../../node-agent/housekeeping/machine-upkeep.js';
-import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
+import { NodeHousekeeping } from '../../node-agent/housekeeping/node-housekeeping.js';
+import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import { dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';
 import { CgroupUsage } from '../../node-agent/cgroups/cgroup-usage.js';
@@ -105,7 +105,7 @@ asRoot(
       clock,
       logger,
     });
-    const care = Promise.withResolvers<MachineCare>();
+    const care = Promise.withResolvers<Housekeeping>();
     const agent = new NodeAgent({
       ...ports,
       nodeName: 'here',
@@ -120,10 +120,10 @@ asRoot(
       dataStore: new FileAgentState(join(dataFolder, 'agent.json')),
       host: { usage: async () => new CgroupUsage(dataFolder), forwardPort: async () => undefined },
       care: async (cared) => {
-        const thresholds = thresholdsIn('nodefs.available<20%,imagefs.available<20%');
+        const thresholds = parseThresholds('nodefs.available<20%,imagefs.available<20%');
         const images = { highPercent: 25, lowPercent: 10 };
         const logs = { roots: [logFolder, logFolder], say: () => {} } as const;
-        const upkeep = new MachineUpkeep({ dataFolder, thresholds, images, logs }, cared);
+        const upkeep = new NodeHousekeeping({ dataFolder, thresholds, images, logs }, cared);
         care.resolve(upkeep);
         // The test says when it looks.
         return {

@@ -3,7 +3,7 @@ import test from 'ava';
 import { encodeEnvelope, kinds } from '../../bus/nats/wire.js';
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import type { NatsBus } from '../../bus/nats-bus.js';
-import { rightsOf } from '../../bus/rights.js';
+import { getBusPermissions } from '../../bus/permissions.js';
 import {
   askSubject,
   changesSubject,
@@ -35,7 +35,8 @@ type Who = keyof typeof identities;
 
 async function start() {
   const users = Object.entries(identities).map(
-    ([who, identity]) => `{ user: ${who}, password: "p", permissions: ${JSON.stringify(rightsOf('test', identity))} }`,
+    ([who, identity]) =>
+      `{ user: ${who}, password: "p", permissions: ${JSON.stringify(getBusPermissions('test', identity))} }`,
   );
   const server = await NatsServer.start({ config: `authorization { users: [ ${users.join('\n')} ] }` });
   const urlOf = (who: Who) => `nats://${who}:p@127.0.0.1:${server.port}`;

@@ -1,7 +1,7 @@
 /** A connection that is cut after every few bytes, in both directions: nothing acknowledged is lost, nothing is done twice, and what was unknown is settled by a new claim. */
 import test, { type ExecutionContext } from 'ava';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
-import { type OwnerToken, StoreAwayError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
+import { type OwnerToken, StoreUnavailableError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
 import { openRedisStore } from '../contract/redis-stage.js';
 import { logAfter, put, text, TYPE } from '../contract/store-entries.js';
 import { waitFor } from '../harness/deadlines.js';
@@ -42,7 +42,7 @@ class Counters {
         if (error instanceof UnknownOutcomeError) {
           this.unknown++;
           this.#token = undefined;
-        } else if (!(error instanceof StoreAwayError)) throw error;
+        } else if (!(error instanceof StoreUnavailableError)) throw error;
       }
       await waitFor(() => this.store.connected);
       this.#token ??= await this.#claim();
@@ -76,7 +76,7 @@ class Counters {
       try {
         return await what();
       } catch (error) {
-        if (!(error instanceof UnknownOutcomeError || error instanceof StoreAwayError)) throw error;
+        if (!(error instanceof UnknownOutcomeError || error instanceof StoreUnavailableError)) throw error;
         await waitFor(() => this.store.connected);
       }
     }

@@ -6,8 +6,8 @@ import test from 'ava';
 import type { LinkEvent } from '../../runtime/snapshots/redis/redis-link.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import {
-  RaiseNeededError,
-  StoreAwayError,
+  GenerationBumpNeededError,
+  StoreUnavailableError,
   type OwnerToken,
   UnknownOutcomeError,
 } from '../../runtime/snapshots/snapshot-store.js';
@@ -66,7 +66,7 @@ real(
     t.true((await head(store)).raiseDue);
     t.is((await commitOne(store, put(token, 'b', 0))).kind, 'generation');
     t.is((await store.claim(TYPE, [0], 'host-a~2')).size, 0);
-    await t.throwsAsync(store.setGuards(TYPE, new Map([['node/n', 'c']])), { instanceOf: RaiseNeededError });
+    await t.throwsAsync(store.setGuards(TYPE, new Map([['node/n', 'c']])), { instanceOf: GenerationBumpNeededError });
     await Promise.all([store.raise([TYPE], 0), store.raise([TYPE], 0)]);
 
     const { raiseDue, storeGeneration, revision } = await head(store);
@@ -200,7 +200,7 @@ real('a master that was demoted and promoted again is another one', async (t) =>
   await waitFor(async () => (await other.control.hget('{test//pods}:meta', 'rev')) === '2');
   await other.control.replicaof('NO', 'ONE');
   await server.control.replicaof('127.0.0.1', other.port);
-  await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { instanceOf: StoreAwayError });
+  await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { instanceOf: StoreUnavailableError });
   await waitFor(async () => /master_link_status:up/.test(await server.control.info('replication')));
   await server.control.replicaof('NO', 'ONE');
   await waitFor(async () => (await head(store).catch(() => ({ raiseDue: false }))).raiseDue === true);
@@ -230,9 +230,9 @@ real('while the server is away nothing is sent, nobody waits, and the store come
   const token = await owned(store, 'a~1');
   await server.kill();
   await waitFor(() => !store.connected);
-  await t.throwsAsync(commitOne(store, put(token, 'a', 0)), { instanceOf: StoreAwayError });
-  await t.throwsAsync(store.newest([TYPE]), { instanceOf: StoreAwayError });
-  await t.throwsAsync(loadAll(store), { instanceOf: StoreAwayError });
+  await t.throwsAsync(commitOne(store, put(token, 'a', 0)), { instanceOf: StoreUnavailableError });
+  await t.throwsAsync(store.newest([TYPE]), { instanceOf: StoreUnavailableError });
+  await t.throwsAsync(loadAll(store), { instanceOf: StoreUnavailableError });
   await server.start();
   await waitFor(() => store.connected);
   await store.raise([TYPE], 0);
@@ -276,7 +276,7 @@ real(
     replica.freeze();
     await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { instanceOf: UnknownOutcomeError });
     const before = performance.now();
-    await t.throwsAsync(commitOne(store, put(token, 'c', 0)), { instanceOf: StoreAwayError });
+    await t.throwsAsync(commitOne(store, put(token, 'c', 0)), { instanceOf: StoreUnavailableError });
     t.true(performance.now() - before < 4_500);
     t.is(await newestRevision(store), 3, 'the unknown one happened, the refused one did not');
     replica.thaw();
@@ -308,7 +308,7 @@ real(
     server.restore(empty);
     await server.start();
     await waitFor(() => store.connected);
-    const gone = { instanceOf: StoreAwayError, message: /now has no cluster named test: restore a backup/ };
+    const gone = { instanceOf: StoreUnavailableError, message: /now has no cluster named test: restore a backup/ };
     await t.throwsAsync(store.newest([TYPE]), gone);
     await t.throwsAsync(store.raise([TYPE], 0), gone);
     await t.throwsAsync(store.claim(TYPE, [0], 'a~2'), gone);
@@ -326,5 +326,5 @@ real('what a demoted master would still tell is not told', async (t) => {
   });
   t.is(await newestRevision(gateway), 1);
   await server.control.replicaof('127.0.0.1', other.port);
-  await t.throwsAsync(gateway.newest([TYPE]), { instanceOf: StoreAwayError });
+  await t.throwsAsync(gateway.newest([TYPE]), { instanceOf: StoreUnavailableError });
 });

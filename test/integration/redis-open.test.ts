@@ -5,7 +5,7 @@ import test, { type ExecutionContext } from 'ava';
 import { Redis } from 'ioredis';
 import type { Logger } from '../../runtime/process/logger.js';
 import { silentLogger } from '../../runtime/process/logger.js';
-import { storeRights } from '../../runtime/snapshots/redis/redis-rights.js';
+import { storeAclRules } from '../../runtime/snapshots/redis/redis-acl.js';
 import type { RedisStoreOptions } from '../../runtime/snapshots/redis-store.js';
 import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import { openRedisStore, startRedis } from '../contract/redis-stage.js';
@@ -185,7 +185,7 @@ real('a server that would drop its own append-only file at the next start is ref
 });
 
 real('a host without the right to CONFIG opens the store, and says what it could not see', async (t) => {
-  const acl = ['user default on nopass ~* &* +@all', `user host on >s3cret ${storeRights('test', 'host').join(' ')}`];
+  const acl = ['user default on nopass ~* &* +@all', `user host on >s3cret ${storeAclRules('test', 'host').join(' ')}`];
   const server = await startRedis(t, { acl });
   const warnings: Record<string, unknown>[] = [];
   const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
@@ -212,7 +212,7 @@ real('a host without the right to CONFIG opens the store, and says what it could
 real('a process that only reads needs no right to write, and waits for a cluster that is not founded', async (t) => {
   const acl = [
     'user default on nopass ~* &* +@all',
-    `user gateway on >s3cret ${storeRights('test', 'gateway').join(' ')}`,
+    `user gateway on >s3cret ${storeAclRules('test', 'gateway').join(' ')}`,
   ];
   const server = await startRedis(t, { acl });
   const gateway = { readOnly: true, username: 'gateway', password: 's3cret' };

@@ -2,9 +2,9 @@
 import { Redis } from 'ioredis';
 import test from 'ava';
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from '../../runtime/snapshots/redis/commit-script.js';
-import { CLAIM, RAISE, RELEASE, SET_GUARDS } from '../../runtime/snapshots/redis/ownership-scripts.js';
+import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS } from '../../runtime/snapshots/redis/ownership-scripts.js';
 import { PAGE, READ_ASKS, READ_LOG } from '../../runtime/snapshots/redis/read-scripts.js';
-import { storeCommands } from '../../runtime/snapshots/redis/redis-rights.js';
+import { storeCommands } from '../../runtime/snapshots/redis/redis-acl.js';
 import { whyNoRedis } from '../harness/redis-server.js';
 import { RightsStage } from './rights-stage.js';
 
@@ -134,7 +134,7 @@ test('every command in the scripts of the store is one that hosts may run, and i
     reads.filter((name) => !storeCommands('gateway').includes(name)),
     [],
   );
-  const writes = commandsOf([COMMIT, COMMIT_ABOVE_LIMIT, TRIM, CLAIM, RAISE, RELEASE, SET_GUARDS]);
+  const writes = commandsOf([COMMIT, COMMIT_ABOVE_LIMIT, TRIM, CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS]);
   t.true(writes.length > 6);
   t.deepEqual(
     writes.filter((name) => !storeCommands('host').includes(name)),

@@ -6,11 +6,11 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Certificates } from '../../gateway/access/certificates.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { postJsonOver } from '../../runtime/webhooks/post-json.js';
+import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 
-const postJson = postJsonOver(new MemoryBus());
+const postJson = createPostJson(new MemoryBus());
 
 async function aWebhook(t: { teardown(end: () => void): void }) {
   const records = new Map<string, Uint8Array>();

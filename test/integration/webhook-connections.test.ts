@@ -4,10 +4,10 @@ import type { ServerResponse } from 'node:http';
 import { connect, createServer } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { duplexOf } from '../../bus/stream-duplex.js';
+import { toDuplex } from '../../bus/stream-duplex.js';
 import { nodeStreamSubject } from '../../bus/subjects.js';
 import type { Destination } from '../../runtime/services/destination.js';
-import { postJsonOver } from '../../runtime/webhooks/post-json.js';
+import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { InternalError } from '../../schemas/errors.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
 import { type Reaction, webhookServer } from '../harness/webhook-server.js';
@@ -28,7 +28,7 @@ function busWithAgent(): MemoryBus {
     const pod = connect(open.port, '127.0.0.1');
     pod.on('error', ({ message }) => stream.close(new InternalError(message)));
     pod.on('connect', () => {
-      const caller = duplexOf(stream, streamChannel.data).on('error', () => pod.destroy());
+      const caller = toDuplex(stream, streamChannel.data).on('error', () => pod.destroy());
       caller.pipe(pod).pipe(caller);
     });
   });
@@ -45,7 +45,7 @@ const WAYS: Readonly<Record<string, (port: number) => Destination>> = {
 
 async function aHook(t: ExecutionContext, reactions: Readonly<Record<string, Reaction>> = {}) {
   const hook = await webhookServer(t, reactions);
-  const post = postJsonOver(busWithAgent());
+  const post = createPostJson(busWithAgent());
   const caPem = Buffer.from(hook.caBundle, 'base64').toString();
   const call = (to: Destination, path = '/', more: object = {}) =>
     post({ url: `https://hook.default.svc${path}`, to, caPem, timeoutMs: 60_000, ...more }, { request: { uid: '1' } });

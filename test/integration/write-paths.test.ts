@@ -10,7 +10,7 @@ import { startGateway } from '../../server/cluster/gateway.js';
 import { startHostProcess } from '../../server/cluster/host.js';
 import { createProcessContext } from '../../server/cluster/process-lifecycle.js';
 import { startMachine } from '../../server/node/machine.js';
-import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { aCertificateRequest } from '../harness/certificate-request.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';
@@ -29,7 +29,7 @@ const quiet = { say: () => {}, step: async <T>(_: string, work: () => Promise<T>
 const simulated = { runtime: 'simulated', nodes: 2 } as const;
 
 /** It changes the ConfigMaps that ask for it, as a webhook does: then every plug-in sees them once more. */
-const foreign: AdmissionPlugIn = {
+const foreign: AdmissionPlugin = {
   name: 'Foreign',
   isForeign: true,
   looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
@@ -37,7 +37,7 @@ const foreign: AdmissionPlugIn = {
     object?.['data']?.wants === 'more' ? { ...object, data: { ...object['data'], wants: 'no more' } } : undefined,
 };
 
-async function embedded(t: ExecutionContext, plugIns: readonly AdmissionPlugIn[]): Promise<string> {
+async function embedded(t: ExecutionContext, plugIns: readonly AdmissionPlugin[]): Promise<string> {
   const dataFolder = folderOf(t);
   const api = { apiHost: '127.0.0.1', apiPorts: [0] };
   const onFatal = (error: Error) => t.fail(error.message);
@@ -47,7 +47,7 @@ async function embedded(t: ExecutionContext, plugIns: readonly AdmissionPlugIn[]
   return cluster.kubeconfigPath;
 }
 
-async function cluster(t: ExecutionContext, plugIns: readonly AdmissionPlugIn[]): Promise<string> {
+async function cluster(t: ExecutionContext, plugIns: readonly AdmissionPlugin[]): Promise<string> {
   const [nats, redis] = [await NatsServer.start(), await RedisServer.start()];
   t.teardown(async () => {
     await nats.remove();

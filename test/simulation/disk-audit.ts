@@ -1,5 +1,5 @@
 /** Who has to go when a machine's disk is full: never a pod that keeps to its request while another doesn't, and nobody while there is room. */
-import type { PodActor } from '../../node-agent/pod/pod-actor.js';
+import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { diskBytes, GIB, type SimDisk } from './sim-disk.js';
 import type { World } from './world/world.js';
@@ -8,7 +8,7 @@ import type { World } from './world/world.js';
 const LEAST = 0.15;
 
 export class DiskAudit {
-  readonly #heard = new WeakSet<PodActor>();
+  readonly #heard = new WeakSet<PodWorker>();
 
   constructor(
     private readonly world: World,
@@ -17,7 +17,7 @@ export class DiskAudit {
   ) {}
 
   /** The same, but what they are told is heard. */
-  hear(actors: Iterable<PodActor>): readonly PodActor[] {
+  hear(actors: Iterable<PodWorker>): readonly PodWorker[] {
     const all = [...actors];
     for (const actor of all.filter((one) => !this.#heard.has(one))) {
       this.#heard.add(actor);
@@ -30,7 +30,7 @@ export class DiskAudit {
     return all;
   }
 
-  #judge(evicted: Pod, actors: readonly PodActor[]): void {
+  #judge(evicted: Pod, actors: readonly PodWorker[]): void {
     const { name, uid } = evicted.metadata;
     this.onEvicted(name);
     const { available } = this.disk.room;

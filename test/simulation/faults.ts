@@ -1,5 +1,5 @@
 /** What may go wrong, how often, and what has: from the seed. Off before the storm and after it. */
-import type { BatchFate, StoreFaults, StoreOperation } from '../../runtime/snapshots/store-faults.js';
+import type { BatchOutcome, StoreFaults, StoreOperation } from '../../runtime/snapshots/store-faults.js';
 import type { SeededRandom } from './world/seeded-random.js';
 import type { BusFaults } from './world/sim-bus.js';
 import type { World } from './world/world.js';
@@ -57,7 +57,7 @@ export class Faults implements StoreFaults, BusFaults {
   }
 
   /** Flushes take a moment also in good weather, so that there is something to lose. */
-  fateOf(): BatchFate {
+  fateOf(): BatchOutcome {
     const random = this.#random;
     const quickMs = random.next() < 0.5 ? 0 : random.next() * 3;
     if (!this.isStorm) return { kind: 'flushed', afterMs: quickMs };

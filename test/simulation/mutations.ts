@@ -96,7 +96,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: 'a machine that has enough again still says that it has not',
-    module: 'node-agent/housekeeping/machine-upkeep.js',
+    module: 'node-agent/housekeeping/node-housekeeping.js',
     find: 'this.#pressures.delete(pressure);',
     replace: '{}',
   },

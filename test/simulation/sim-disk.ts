@@ -1,5 +1,5 @@
 /** The one disk of a simulated machine: its images, what containers write, and the folders of pods. It has been in use for a while before its life begins. */
-import type { KeptText } from '../../node-agent/housekeeping/kept-text.js';
+import type { PersistedText } from '../../node-agent/housekeeping/persisted-text.js';
 import { fullName } from '../../node-agent/housekeeping/pulled-images.js';
 import type { Observed } from '../../node-agent/housekeeping/thresholds.js';
 import type { RuntimeEvent } from '../../node-agent/containers/container-runtime.js';
@@ -18,7 +18,7 @@ interface Written {
 }
 
 /** What an agent keeps in mind on it. */
-class DiskText implements KeptText {
+class DiskText implements PersistedText {
   constructor(private text: string) {}
 
   isThere(): boolean {
@@ -37,7 +37,7 @@ class DiskText implements KeptText {
 export class SimDisk {
   /** Full name → id. Each takes as much. */
   readonly images = new Map<string, string>();
-  readonly imageList: KeptText;
+  readonly imageList: PersistedText;
   /** By the container's id. */
   readonly #layers = new Map<string, Written>();
   /** By their paths. */

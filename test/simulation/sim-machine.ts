@@ -1,11 +1,11 @@
 /** One simulated machine: its hardware and containers outlive its agent, which may crash and come again. */
 import type { Bus } from '../../bus/bus.js';
 import { MemoryAgentState } from '../../node-agent/node/agent-state.js';
-import type { CaredAgent, MachineCare } from '../../node-agent/node/late-care.js';
+import type { HousekeepingContext, Housekeeping } from '../../node-agent/node/lazy-housekeeping.js';
 import { NodeAgent } from '../../node-agent/node/node-agent.js';
 import type { MachineGauge } from '../../node-agent/housekeeping/machine-gauge.js';
-import { MachineUpkeep } from '../../node-agent/housekeeping/machine-upkeep.js';
-import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
+import { NodeHousekeeping } from '../../node-agent/housekeeping/node-housekeeping.js';
+import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';
 import { ServiceFollower } from '../../node-agent/network/services/service-follower.js';
 import type { SimulatedNetwork } from '../../node-agent/containers/simulated-network.js';
@@ -22,7 +22,7 @@ import type { Life } from './world/life.js';
 import type { World } from './world/world.js';
 // Loaded before a life begins: to read a file takes time that no seed knows.
 import '../../node-agent/housekeeping/evictor.js';
-import '../../node-agent/housekeeping/image-keeper.js';
+import '../../node-agent/housekeeping/image-manager.js';
 import '../../node-agent/kubelet-api/agent-endpoints.js';
 
 export const machineCpuMillis = 4_000;
@@ -32,7 +32,7 @@ export const machinePodsMax = 12;
 /** Of how many starts a container of a Job ends badly, within its usual life. */
 const JOB_FAILURES = 0.2;
 const JOB_LIFE_MS = 1_000;
-const THRESHOLDS = thresholdsIn('memory.available<100Mi,nodefs.available<10%,imagefs.available<15%');
+const THRESHOLDS = parseThresholds('memory.available<100Mi,nodefs.available<10%,imagefs.available<15%');
 /** Within a calm, in which nodes must be without taints. */
 const TOLD_MS = 60_000;
 
@@ -139,7 +139,7 @@ export class SimMachine {
   }
 
   /** It evicts and deletes images as a real machine; it has no logs to look after. */
-  #careOf(agent: CaredAgent): MachineCare {
+  #careOf(agent: HousekeepingContext): Housekeeping {
     const available = () => (this.world.elapsedMs < this.#shortUntilMs ? 1 : MEMORY_BYTES);
     const gauge: MachineGauge = {
       observe: async () => ({
@@ -156,7 +156,10 @@ export class SimMachine {
     const host = { usage: async () => usage, forwardPort: async () => {} };
     const { imageList } = this.disk;
     const pods = () => this.#evictions.hear(agent.pods());
-    const upkeep = new MachineUpkeep({ ...options, logs, gauge, imageList, toldMs: TOLD_MS }, { ...agent, host, pods });
+    const upkeep = new NodeHousekeeping(
+      { ...options, logs, gauge, imageList, toldMs: TOLD_MS },
+      { ...agent, host, pods },
+    );
     return {
       look: () => upkeep.look(),
       stop: () => upkeep.stop(),

@@ -5,8 +5,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { machineAddress, sharedApiAddress } from './addresses.js';
-import { type BareMachine, barePlan, LabMachine, labFolderPrefix, removeDeadMachines } from './lab-machine.js';
-import { labsFolder } from './lab.js';
+import { type BareMachine, barePlan, LabMachine, labDirectoryPrefix, removeDeadMachines } from './lab-machine.js';
+import { labsDirectory } from './lab.js';
 import { type LabNetwork, startNetwork } from './lab-network.js';
 
 /** The API port on the first machine: the default of `troupe init`. */
@@ -19,11 +19,11 @@ export interface BareLabOptions extends BareMachine {
 }
 
 export class BareLab {
-  readonly folder = mkdtempSync(path.join(labsFolder, labFolderPrefix));
+  readonly folder = mkdtempSync(path.join(labsDirectory, labDirectoryPrefix));
   readonly machines: readonly LabMachine[];
 
   static async start(options: BareLabOptions): Promise<BareLab> {
-    removeDeadMachines(labsFolder);
+    removeDeadMachines(labsDirectory);
     return new BareLab(
       await startNetwork({ addresses: [sharedApiAddress, machineAddress(1)], port: apiPort }),
       options,

@@ -3,7 +3,7 @@ import type { Lab } from './lab.js';
 import type { LabMachine } from './lab-machine.js';
 
 /** `lab` is the ID of the process that handles signals. */
-export function guideTo({ kubeconfig, network, controlPlane, machines }: Lab, lab = process.pid): string {
+export function formatGuide({ kubeconfig, network, controlPlane, machines }: Lab, lab = process.pid): string {
   const [first] = machines;
   const row = ({ plan, pid = 'off' }: LabMachine) => `  ${plan.name.padEnd(13)}  ${plan.address.padEnd(12)}  ${pid}`;
   return `
@@ -21,7 +21,7 @@ ${[controlPlane, ...machines].map(row).join('\n')}
 Ctrl-C removes everything.`;
 }
 
-export function turnOf({ plan, pid }: LabMachine, lab = process.pid): string {
+export function formatPowerChange({ plan, pid }: LabMachine, lab = process.pid): string {
   return pid === undefined
     ? `${plan.name} is off. Run \`kill -USR2 ${lab}\` to power it on again.`
     : `${plan.name} is on again; its first process is ${pid}.`;

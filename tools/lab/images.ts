@@ -14,20 +14,20 @@ export async function copyImages(
   to: readonly DockerAddress[],
 ): Promise<void> {
   const query = names.map((name) => `names=${encodeURIComponent(name)}`).join('&');
-  const { request, answer } = ask(from, 'GET', `/images/get?${query}`);
+  const { request, answer } = sendRequest(from, 'GET', `/images/get?${query}`);
   request.end();
   const archive = await answer;
   await Promise.all(to.map((engine) => load(archive, engine)));
 }
 
 async function load(archive: IncomingMessage, engine: DockerAddress): Promise<void> {
-  const { request, answer } = ask(engine, 'POST', '/images/load?quiet=1');
+  const { request, answer } = sendRequest(engine, 'POST', '/images/load?quiet=1');
   archive.on('error', (error) => request.destroy(error)).pipe(request);
   const { error } = JSON.parse(lastLine(await text(await answer)));
   if (error) throw new Error(error);
 }
 
-function ask(engine: DockerAddress, method: string, path: string) {
+function sendRequest(engine: DockerAddress, method: string, path: string) {
   const { protocol, ...connection } = dockerOptions(engine);
   const headers = method === 'POST' ? { 'content-type': 'application/x-tar' } : {};
   const request = (protocol === 'https' ? https : http).request({ ...connection, method, path, headers });

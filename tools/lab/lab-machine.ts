@@ -15,9 +15,9 @@ import type { LabNetwork } from './lab-network.js';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const script = path.join(root, 'tools', 'lab', 'machine.sh');
 /** The name prefix of each lab's directory. */
-export const labFolderPrefix = 'troupe-lab-';
+export const labDirectoryPrefix = 'troupe-lab-';
 const startDeadlineMs = 360_000;
-const lookEveryMs = 100;
+const pollIntervalMs = 100;
 
 export interface MachinePlan {
   readonly name: string;
@@ -30,7 +30,7 @@ export interface MachinePlan {
   readonly isReady: RegExp;
 }
 
-export interface ControlPlaneParts {
+export interface ControlPlaneOptions {
   /** Paths of the executables. */
   readonly nats: string;
   readonly redis: string;
@@ -39,7 +39,7 @@ export interface ControlPlaneParts {
   readonly serviceCidr?: string | undefined;
 }
 
-export function controlPlanePlan(parts: ControlPlaneParts): MachinePlan {
+export function controlPlanePlan(parts: ControlPlaneOptions): MachinePlan {
   return {
     name: 'control-plane',
     address: controlPlaneAddress,
@@ -96,7 +96,7 @@ export function barePlan(number: number, { hasEngine, programFolders = [], envir
  */
 export function removeDeadMachines(labs: string): void {
   // Skip new directories, because a machine that is starting may not have locked its own yet.
-  const theirs = ['-path', path.join(labs, `${labFolderPrefix}*`), '-type', 'd', '-mmin', '+1'];
+  const theirs = ['-path', path.join(labs, `${labDirectoryPrefix}*`), '-type', 'd', '-mmin', '+1'];
   const remove = ['flock', '-n', '{}', 'env', 'LAB_FOLDER={}', 'sh', script, 'remove_traces'];
   spawnSync('find', [labs, '-mindepth', '2', '-maxdepth', '2', ...theirs, '-exec', ...remove, ';'], {
     stdio: 'ignore',
@@ -105,33 +105,33 @@ export function removeDeadMachines(labs: string): void {
 }
 
 /** The lab that a machine belongs to. */
-export interface Surroundings {
+export interface LabContext {
   readonly folder: string;
   readonly network: Pick<LabNetwork, 'pid'>;
 }
 
 export class LabMachine {
   readonly folder: string;
-  readonly #supply: ChildProcess;
+  readonly #supervisor: ChildProcess;
   readonly #ended: Promise<unknown>;
   #state: 'starting' | 'off' | { readonly pid: string } = 'starting';
 
   /** `onPowerChange` is called when the machine is powered off or on again. */
   constructor(
     readonly plan: MachinePlan,
-    lab: Surroundings,
+    lab: LabContext,
     private readonly onTurn: (machine: LabMachine) => void,
   ) {
     this.folder = path.join(lab.folder, plan.name);
     mkdirSync(this.folder);
-    this.#supply = spawn('sh', [script], {
+    this.#supervisor = spawn('sh', [script], {
       detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
       stdio: ['pipe', 'pipe', 'inherit'],
       env: { ...process.env, ...this.#settings(lab) },
     });
-    this.#supply.stdin!.on('error', () => {}); // The script may already have exited.
-    this.#supply.stdout!.on('data', (bytes: Buffer) => this.#hear(bytes.toString()));
-    this.#ended = once(this.#supply, 'exit');
+    this.#supervisor.stdin!.on('error', () => {}); // The script may already have exited.
+    this.#supervisor.stdout!.on('data', (bytes: Buffer) => this.#handleOutput(bytes.toString()));
+    this.#ended = once(this.#supervisor, 'exit');
   }
 
   /** The ID of the machine's first process; undefined while it is off. */
@@ -145,7 +145,7 @@ export class LabMachine {
 
   /** Resolves when the machine is ready. Rejects with the last line of its log if it powers off or times out. */
   async ready(): Promise<void> {
-    for (const end = Date.now() + startDeadlineMs; ; await pause(lookEveryMs)) {
+    for (const end = Date.now() + startDeadlineMs; ; await pause(pollIntervalMs)) {
       const log = readFileSync(path.join(this.folder, 'log'), { encoding: 'utf8', flag: 'a+' });
       // The log can be complete before the process ID arrives, which commands need to enter the machine.
       if (this.#state !== 'starting' && this.plan.isReady.test(log)) return;
@@ -180,16 +180,16 @@ export class LabMachine {
 
   /** Has no effect if the machine is on. */
   switchOn(): void {
-    this.#supply.stdin!.write('\n');
+    this.#supervisor.stdin!.write('\n');
   }
 
   /** Resolves when the machine has been removed. Idempotent. */
   async end(): Promise<void> {
-    this.#supply.stdin!.end();
+    this.#supervisor.stdin!.end();
     await this.#ended;
   }
 
-  #settings({ network }: Surroundings): Record<string, string> {
+  #settings({ network }: LabContext): Record<string, string> {
     const { name, address, programs, settings } = this.plan;
     return {
       LAB_ROOT: root,
@@ -206,7 +206,7 @@ export class LabMachine {
     };
   }
 
-  #hear(words: string): void {
+  #handleOutput(words: string): void {
     const isFirst = this.#state === 'starting';
     const [, pid] = /on (\d+)\n$/.exec(words) ?? [];
     this.#state = pid === undefined ? 'off' : { pid };

@@ -16,9 +16,9 @@ export interface LabNetwork {
   end(): void;
 }
 
-const program = fileURLToPath(new URL('./switch.js', import.meta.url));
+const switchScript = fileURLToPath(new URL('./switch.js', import.meta.url));
 
-export interface ApiPlace {
+export interface ApiLocation {
   /** Connections go to the first address that accepts them. */
   readonly addresses: readonly string[];
   /** Defaults to the forwarded port on the host. */
@@ -26,10 +26,10 @@ export interface ApiPlace {
 }
 
 /** Resolves when machines can be connected. The network is removed when this process exits. */
-export async function startNetwork(api: ApiPlace): Promise<LabNetwork> {
+export async function startNetwork(api: ApiLocation): Promise<LabNetwork> {
   const { server, port: apiPort } = await listening();
   const place = [apiPort, api.addresses.join(','), api.port ?? apiPort].map(String);
-  const child = spawn('unshare', ['--net', process.execPath, program, ...place], {
+  const child = spawn('unshare', ['--net', process.execPath, switchScript, ...place], {
     detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });

@@ -9,7 +9,7 @@ import type { Progress } from '../../server/process/progress.js';
 import {
   controlPlanePlan,
   LabMachine,
-  labFolderPrefix,
+  labDirectoryPrefix,
   type MachinePlan,
   removeDeadMachines,
   workerPlan,
@@ -17,7 +17,7 @@ import {
 import { type LabNetwork, startNetwork } from './lab-network.js';
 
 /** Outside the checkout, because the path of a Unix socket is limited to 107 characters. */
-export const labsFolder = '/var/tmp';
+export const labsDirectory = '/var/tmp';
 
 export interface LabOptions {
   readonly machines: number;
@@ -30,12 +30,12 @@ export interface LabOptions {
 }
 
 export class Lab {
-  readonly folder = mkdtempSync(path.join(labsFolder, labFolderPrefix));
+  readonly folder = mkdtempSync(path.join(labsDirectory, labDirectoryPrefix));
   readonly controlPlane: LabMachine;
   readonly machines: readonly LabMachine[];
 
   static async start(options: LabOptions): Promise<Lab> {
-    removeDeadMachines(labsFolder);
+    removeDeadMachines(labsDirectory);
     return new Lab(await startNetwork({ addresses: [controlPlaneAddress] }), options);
   }
 

@@ -9,13 +9,13 @@ import { onPath, installEngine } from '../../server/node/docker-engine.js';
 import { Progress } from '../../server/process/progress.js';
 import { onStopSignal } from '../../server/process/stop-signals.js';
 import { ensureServer } from '../test-runner/test-servers.js';
-import { guideTo, turnOf } from './guide.js';
+import { formatGuide, formatPowerChange } from './guide.js';
 import { copyImages } from './images.js';
 import { Lab } from './lab.js';
 
 /** Each machine uses 250 MB before it runs any pod. */
 const machinesMax = 20;
-const buildFolder = path.resolve(import.meta.dirname, '..', '..');
+const buildDirectory = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();
 
 interface Options {
@@ -28,7 +28,7 @@ try {
   await new Command('npm run lab --')
     .description('Start a cluster whose machines are Linux namespaces on this host, each with a Docker Engine')
     .argument('[machines]', 'Number of machines', machineCount, 2)
-    .option('--image <name>', 'Copy an image from your Docker Engine to the machines (repeatable)', added, [])
+    .option('--image <name>', 'Copy an image from your Docker Engine to the machines (repeatable)', append, [])
     .option('--service-cidr <ranges>', 'Service CIDRs, as for npm start; to add IPv6: 10.96.0.0/12,fd00:10:96::/112')
     .option('--yes', 'Install missing software without asking', false)
     .action(run)
@@ -39,12 +39,12 @@ try {
 }
 
 async function run(machines: number, { image, yes, serviceCidr }: Options): Promise<void> {
-  const programs = await programsOf(yes);
+  const programs = await checkPrerequisites(yes);
   const lab = await Lab.start({
     machines,
     serviceCidr,
     ...programs,
-    onTurn: (machine) => progress.say(turnOf(machine)),
+    onTurn: (machine) => progress.say(formatPowerChange(machine)),
   });
   let isEnding = false;
   onStopSignal(async (signal) => {
@@ -56,7 +56,7 @@ async function run(machines: number, { image, yes, serviceCidr }: Options): Prom
   try {
     await lab.ready(progress);
     if (image.length > 0) await progress.step('Copying images', () => copyTo(lab, image));
-    progress.say(guideTo(lab));
+    progress.say(formatGuide(lab));
   } catch (error) {
     if (isEnding) return; // The failure was caused by the shutdown.
     await lab.end();
@@ -76,7 +76,7 @@ function copyTo({ machines }: Lab, images: readonly string[]): Promise<void> {
  * Returns the paths of the server executables. If a prerequisite is missing, throws an error that explains how to
  * install it.
  */
-async function programsOf(assumeYes: boolean): Promise<{ nats: string; redis: string }> {
+async function checkPrerequisites(assumeYes: boolean): Promise<{ nats: string; redis: string }> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     throw new Error('the lab creates network namespaces, which requires root on Linux: run `sudo npm run lab -- 2`');
   const why = await installEngine({ assumeYes, progress });
@@ -88,7 +88,7 @@ async function programsOf(assumeYes: boolean): Promise<{ nats: string; redis: st
 }
 
 async function server(program: string): Promise<string> {
-  const found = await ensureServer(program, path.join(buildFolder, program), progress);
+  const found = await ensureServer(program, path.join(buildDirectory, program), progress);
   if (found.kind === 'found') return found.binary;
   throw new Error(`the control plane of the lab needs NATS and Redis, but ${found.why}`);
 }
@@ -100,6 +100,6 @@ function machineCount(text: string): number {
   return count;
 }
 
-function added(name: string, names: readonly string[]): readonly string[] {
+function append(name: string, names: readonly string[]): readonly string[] {
   return [...names, name];
 }

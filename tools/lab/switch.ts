@@ -5,22 +5,22 @@ import { connect, createServer, Server, type Socket } from 'node:net';
 import { routerAddress } from './addresses.js';
 
 /** A connection to an unassigned address would hang for seconds. */
-const answerMaxMs = 500;
+const connectTimeoutMs = 500;
 /** The local port to listen on, and the API's addresses and port. */
 const [apiPort, addresses = '', port] = process.argv.slice(2);
 
-joinMachines();
+createBridge();
 process.once('message', (_, server) => {
   // A socket stays in the namespace in which it was opened, so this one listens on the host.
-  if (server instanceof Server) leadToApi(server);
+  if (server instanceof Server) forwardToApi(server);
   // Lets the same kubeconfig work inside this namespace too.
-  leadToApi(createServer().listen(Number(apiPort), '127.0.0.1'));
+  forwardToApi(createServer().listen(Number(apiPort), '127.0.0.1'));
   process.send?.('ready');
 });
 process.once('disconnect', () => process.exit());
 
 /** Machines reach each other through the bridge `lab`, and each other's pods through routes that their agents add. */
-function joinMachines(): void {
+function createBridge(): void {
   ip('link set lo up');
   ip('link add lab type bridge');
   ip(`address add ${routerAddress}/24 dev lab`);
@@ -32,13 +32,13 @@ function ip(line: string): void {
   if (status !== 0) process.exit(1);
 }
 
-function leadToApi(server: Server): void {
-  server.on('connection', (client: Socket) => void joined(client));
+function forwardToApi(server: Server): void {
+  server.on('connection', (client: Socket) => void forwardConnection(client));
 }
 
-async function joined(client: Socket): Promise<void> {
+async function forwardConnection(client: Socket): Promise<void> {
   client.on('error', () => {});
-  const api = await firstThatAnswers();
+  const api = await connectToApi();
   if (!api || client.destroyed) {
     api?.destroy();
     return void client.destroy();
@@ -48,10 +48,10 @@ async function joined(client: Socket): Promise<void> {
   client.on('close', () => api.destroy());
 }
 
-async function firstThatAnswers(): Promise<Socket | undefined> {
+async function connectToApi(): Promise<Socket | undefined> {
   for (const host of addresses.split(',')) {
     const api = connect({ host, port: Number(port) });
-    const signal = AbortSignal.timeout(answerMaxMs);
+    const signal = AbortSignal.timeout(connectTimeoutMs);
     const isThere = await once(api, 'connect', { signal }).then(
       () => true,
       () => false,

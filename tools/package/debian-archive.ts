@@ -7,26 +7,28 @@ import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, symlinkSync, writ
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { debianArchitecture } from './architecture.js';
-import { type Source, layProgram } from './program-tree.js';
+import { type Source, stageRuntimeFiles } from './runtime-files.js';
 import { seal } from './seal.js';
 
 const run = promisify(execFile);
-const programFolder = 'usr/lib/troupe';
+const installDirectory = 'usr/lib/troupe';
 
 /** Writes the installed application's file tree into `directory`. */
-export async function layInstalled(source: Source, folder: string): Promise<void> {
-  await layProgram(source, path.join(folder, programFolder));
+export async function stageInstalledFiles(source: Source, folder: string): Promise<void> {
+  await stageRuntimeFiles(source, path.join(folder, installDirectory));
   mkdirSync(path.join(folder, 'usr/bin'), { recursive: true });
   symlinkSync('../lib/troupe/cli/troupe.sh', path.join(folder, 'usr/bin/troupe'));
 }
 
 /** Builds the package at `file`. `directory` is an empty staging directory. */
 export async function makeDebianArchive(source: Source, folder: string, file: string): Promise<void> {
-  await layInstalled(source, folder);
+  await stageInstalledFiles(source, folder);
   const deploy = path.join(source.root, 'deploy');
   for (const unit of globSync('*.service', { cwd: path.join(deploy, 'systemd') }))
     cpSync(path.join(deploy, 'systemd', unit), path.join(folder, 'usr/lib/systemd/system', unit));
-  cpSync(path.join(deploy, 'systemd/etc'), path.join(folder, programFolder, 'deploy/systemd/etc'), { recursive: true });
+  cpSync(path.join(deploy, 'systemd/etc'), path.join(folder, installDirectory, 'deploy/systemd/etc'), {
+    recursive: true,
+  });
   const debian = path.join(deploy, 'debian');
   cpSync(path.join(debian, 'needrestart.conf'), path.join(folder, 'etc/needrestart/conf.d/troupe.conf'));
   cpSync(path.join(source.root, 'LICENSE'), path.join(folder, 'usr/share/doc/troupe/copyright'));

@@ -20,8 +20,8 @@ import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { machineSuite, withPackages } from '../debian-package.js';
 import { debianArchitecture } from './architecture.js';
-import { layInstalled } from './debian-archive.js';
-import type { Source } from './program-tree.js';
+import { stageInstalledFiles } from './debian-archive.js';
+import type { Source } from './runtime-files.js';
 import { archive, hashOf, seal } from './seal.js';
 
 const run = promisify(execFile);
@@ -31,16 +31,16 @@ const base = 'base-files base-passwd dash coreutils sed grep tar gzip util-linux
 const servers = 'redis-server nats-server etcd-server haproxy iproute2 nftables';
 const links = { bin: 'usr/bin', sbin: 'usr/sbin', lib: 'usr/lib', lib64: 'usr/lib64' };
 /** World-writable, so that the container can run as any user. A new volume inherits these permissions. */
-const forAll = ['tmp', 'var/tmp', 'data'];
+const worldWritable = ['tmp', 'var/tmp', 'data'];
 const unused = 'usr/share/{man,info,locale,lintian,bash-completion,zsh,vim,perl5,bug,doc/*/!(copyright)}';
 
 /** Builds the image at `file`. `directory` is an empty staging directory. */
 export async function makeImageArchive(source: Source, folder: string, file: string): Promise<void> {
   const [debian, troupe, image] = ['debian', 'troupe', 'image'].map((name) => path.join(folder, name));
-  await layDebian(debian!);
-  await layInstalled(source, troupe!);
+  await unpackDebianPackages(debian!);
+  await stageInstalledFiles(source, troupe!);
   mkdirSync(image!);
-  const layers = [await layerOf(debian!, source, image!, forAll), await layerOf(troupe!, source, image!)];
+  const layers = [await layerOf(debian!, source, image!, worldWritable), await layerOf(troupe!, source, image!)];
   const config = JSON.stringify(configOf(source, layers));
   writeFileSync(path.join(image!, 'config.json'), config);
   const manifest = { Config: 'config.json', RepoTags: [`troupe:${source.version}`], Layers: layers.map(fileOf) };
@@ -64,13 +64,13 @@ async function layerOf(folder: string, source: Source, image: string, open: read
 }
 
 /** Unpacks the Debian packages without configuring them, because that needs root and is not reproducible. */
-async function layDebian(folder: string): Promise<void> {
+async function unpackDebianPackages(folder: string): Promise<void> {
   const suite = machineSuite();
   if (suite === undefined)
     throw new Error(
       'cannot build the image on this system: downloading and verifying its Debian packages requires Debian',
     );
-  for (const name of forAll) mkdirSync(path.join(folder, name), { recursive: true });
+  for (const name of worldWritable) mkdirSync(path.join(folder, name), { recursive: true });
   for (const [name, target] of Object.entries(links)) {
     mkdirSync(path.join(folder, target), { recursive: true });
     symlinkSync(target, path.join(folder, name));

@@ -7,10 +7,10 @@ import { debianArchitecture } from './architecture.js';
 import { makeDebianArchive } from './debian-archive.js';
 import { makeImageArchive } from './image-archive.js';
 import { makeOfflineInstaller } from './offline-installer.js';
-import { type Source, sourceIn } from './program-tree.js';
+import { type Source, readSource } from './runtime-files.js';
 import { makeSingleFile } from './single-file.js';
 
-const forms: Readonly<
+const formats: Readonly<
   Record<
     string,
     {
@@ -34,15 +34,15 @@ const root = path.resolve(import.meta.dirname, '..', '..', '..');
 const progress = new Progress();
 
 async function main(names: readonly string[]): Promise<void> {
-  if (names.length === 0 || names.some((name) => !forms[name]))
+  if (names.length === 0 || names.some((name) => !formats[name]))
     throw new Error(
-      `specify the packages to build; to build all, run \`npm run package -- ${Object.keys(forms).join(' ')}\``,
+      `specify the packages to build; to build all, run \`npm run package -- ${Object.keys(formats).join(' ')}\``,
     );
-  const source = await sourceIn(root);
+  const source = await readSource(root);
   const folder = path.join(root, 'build', 'packages');
   mkdirSync(folder, { recursive: true });
   for (const name of names) {
-    const { nameOf, make } = forms[name]!;
+    const { nameOf, make } = formats[name]!;
     const file = path.join(folder, nameOf(source.version, debianArchitecture()));
     const temporary = mkdtempSync(path.join(tmpdir(), 'troupe-package-'));
     try {

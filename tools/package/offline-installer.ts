@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { machineSuite, withPackages } from '../debian-package.js';
 import { enginePackages } from '../../server/node/docker-engine.js';
 import { makeDebianArchive } from './debian-archive.js';
-import type { Source } from './program-tree.js';
+import type { Source } from './runtime-files.js';
 import { makeScriptArchive } from './script-archive.js';
 import { hashOf } from './seal.js';
 

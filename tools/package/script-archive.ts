@@ -4,7 +4,7 @@ import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGzip } from 'node:zlib';
-import type { Source } from './program-tree.js';
+import type { Source } from './runtime-files.js';
 import { archive, hashOf, seal } from './seal.js';
 
 /** `script` is a file in deploy/. The appended archive starts at the line that replaces its @LINE@ placeholder. */

@@ -5,7 +5,7 @@ import { chmodSync, createReadStream } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
-import type { Source } from './program-tree.js';
+import type { Source } from './runtime-files.js';
 
 const run = promisify(execFile);
 

@@ -1,9 +1,9 @@
 /** Builds Troupe as a single executable file, which needs only a shell, tar and gzip. */
-import { type Source, layProgram } from './program-tree.js';
+import { type Source, stageRuntimeFiles } from './runtime-files.js';
 import { makeScriptArchive } from './script-archive.js';
 
 /** Builds the executable at `file`. `directory` is an empty staging directory. */
 export async function makeSingleFile(source: Source, folder: string, file: string): Promise<void> {
-  await layProgram(source, folder);
+  await stageRuntimeFiles(source, folder);
   await makeScriptArchive({ script: 'single-file.sh', isPacked: true }, source, folder, file);
 }

@@ -25,12 +25,12 @@ import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { unlessGone } from '../write-errors.js';
 import {
   conditionsOf,
-  endMs,
+  deletionTimeMs,
   isPending,
-  isToSign,
+  needsSigning,
   type SigningRequest,
   signingRequestsView,
-} from './certificate-life.js';
+} from './csr-lifecycle.js';
 
 export interface Requester {
   readonly name: string;
@@ -82,13 +82,13 @@ export class CertificateController implements Controller {
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const request = this.#requests.get(key);
     if (!request) return done;
-    const leftMs = endMs(request) - this.#context.clock.now();
+    const leftMs = deletionTimeMs(request) - this.#context.clock.now();
     if (leftMs <= 0) {
       const preconditions = { uid: request.metadata.uid };
       await unlessGone(client.delete(signingRequestsView.type, key, { preconditions }));
       return done;
     }
-    if (isToSign(request)) await this.#sign(request, client);
+    if (needsSigning(request)) await this.#sign(request, client);
     const isUndecided = isPending(request) && (await this.#isLeftUndecided(request, client));
     if (isUndecided) return again(Math.min(leftMs, LOOK_AGAIN_MS));
     return leftMs === Number.POSITIVE_INFINITY ? done : again(leftMs);

@@ -4,7 +4,7 @@ import {
   API_SERVICES,
   type ApiService,
   type RemoteApi,
-  remoteApiOf,
+  parseRemoteApi,
   serverNameOf,
 } from '../../../runtime/aggregation/remote-api.js';
 import type { RemoteServers } from '../../../runtime/aggregation/remote-servers.js';
@@ -25,7 +25,14 @@ import { keyOf, type ObjectKey, type Service } from '../../../schemas/meta/objec
 import { formatTime } from '../../../schemas/meta/time.js';
 import { serviceOf, SLICES } from '../networking/endpoints/slice-view.js';
 import { messageOf } from '../write-errors.js';
-import { type Availability, failedDiscovery, LOCAL, PASSED, type Reachable, whyUnreachable } from './availability.js';
+import {
+  type Availability,
+  failedDiscovery,
+  LOCAL,
+  PASSED,
+  type Reachable,
+  checkReachability,
+} from './availability.js';
 
 /** Probe interval. A server can stop responding without any change to its Service. */
 const LOOK_MS = 30_000;
@@ -47,7 +54,7 @@ const registeredView: ViewSpec<Registered> = {
   type: API_SERVICES,
   project(object) {
     const { metadata, spec, status }: ApiService = object;
-    const api = remoteApiOf(object);
+    const api = parseRemoteApi(object);
     const isSaid = conditionOf(status?.conditions, 'Available')?.reason === LOCAL.reason;
     return api || !isSaid ? { uid: metadata.uid, api, spec } : undefined;
   },
@@ -96,7 +103,7 @@ export class AvailabilityController implements Controller {
     const registered = this.#registered.get(key);
     if (!registered) return done;
     const { uid, api } = registered;
-    const found = api ? await this.#look(api) : LOCAL;
+    const found = api ? await this.#check(api) : LOCAL;
     const now = formatTime(this.#context.clock.now());
     await client.updateStatus<ApiService>(API_SERVICES, key, uid, ({ status }) => {
       const conditions = setCondition(status?.conditions, found, now);
@@ -106,13 +113,13 @@ export class AvailabilityController implements Controller {
     return again(found.status === 'True' ? LOOK_MS : SOON_MS);
   }
 
-  async #look(api: RemoteApi): Promise<Availability> {
+  async #check(api: RemoteApi): Promise<Availability> {
     const { services, slices } = await this.#opened();
     const key = serviceKeyOf(api);
-    return whyUnreachable(api, services.get(key), [...slices.by('service', key)]) ?? this.#ask(api);
+    return checkReachability(api, services.get(key), [...slices.by('service', key)]) ?? this.#probe(api);
   }
 
-  async #ask(api: RemoteApi): Promise<Availability> {
+  async #probe(api: RemoteApi): Promise<Availability> {
     const path = `/apis/${api.apiVersion}`;
     const url = `https://${serverNameOf(api)}:${api.service.port}${path}`;
     let why = '';

@@ -17,32 +17,32 @@ export interface Reachable {
   readonly endpoints: readonly Endpoint[];
 }
 
-const said = (status: Availability['status'], reason: string, message: string): Availability => {
+const condition = (status: Availability['status'], reason: string, message: string): Availability => {
   return { type: 'Available', status, reason, message };
 };
 
-export const LOCAL = said('True', 'Local', 'Local APIServices are always available');
-export const PASSED = said('True', 'Passed', 'all checks passed');
-export const failedDiscovery = (message: string): Availability => said('False', 'FailedDiscoveryCheck', message);
+export const LOCAL = condition('True', 'Local', 'Local APIServices are always available');
+export const PASSED = condition('True', 'Passed', 'all checks passed');
+export const failedDiscovery = (message: string): Availability => condition('False', 'FailedDiscoveryCheck', message);
 
 const hasEndpoint = (portName: string, { ports, endpoints }: Reachable): boolean =>
   endpoints.some(({ conditions }) => conditions?.ready !== false) &&
   ports.some(({ name = '', port }) => name === portName && port !== undefined);
 
 /** Returns the failed condition, or undefined if only a probe of the server can decide. */
-export function whyUnreachable(
+export function checkReachability(
   { service: { namespace, name, port } }: RemoteApi,
   service: Service | undefined,
   slices: readonly Reachable[],
 ): Availability | undefined {
   const called = `service/${name} in ${JSON.stringify(namespace)}`;
-  if (!service) return said('False', 'ServiceNotFound', `${called} is not present`);
+  if (!service) return condition('False', 'ServiceNotFound', `${called} is not present`);
   if ((service.spec?.type ?? 'ClusterIP') !== 'ClusterIP') return undefined;
   const served = service.spec?.ports?.find((one) => one.port === port);
-  if (!served) return said('False', 'ServicePortError', `${called} is not listening on port ${port}`);
-  if (slices.length === 0) return said('False', 'EndpointsNotFound', `cannot find endpointslices for ${called}`);
+  if (!served) return condition('False', 'ServicePortError', `${called} is not listening on port ${port}`);
+  if (slices.length === 0) return condition('False', 'EndpointsNotFound', `cannot find endpointslices for ${called}`);
   const portName = served.name ?? '';
   if (slices.some((slice) => hasEndpoint(portName, slice))) return undefined;
   const what = `endpointslices for ${called} have no addresses with port name ${JSON.stringify(portName)}`;
-  return said('False', 'MissingEndpoints', what);
+  return condition('False', 'MissingEndpoints', what);
 }

@@ -1,11 +1,12 @@
 /** Adds the `AbleToScale` condition to a scaling decision, according to the result of applying it. Pure. */
-import type { Decision, Stated } from './autoscaler-decision.js';
+import type { Decision, ScalingCondition } from './autoscaler-decision.js';
 
-const ableToScale = (status: Stated['status'], reason: string, message: string): Stated => {
+const ableToScale = (status: ScalingCondition['status'], reason: string, message: string): ScalingCondition => {
   return { type: 'AbleToScale', status, reason, message };
 };
 
-const others = ({ conditions }: Decision): Stated[] => conditions.filter(({ type }) => type !== 'AbleToScale');
+const others = ({ conditions }: Decision): ScalingCondition[] =>
+  conditions.filter(({ type }) => type !== 'AbleToScale');
 
 /** The decision when the target's scale could not be read. `why` is the error message. */
 export function withoutTarget(current: number, why: string): Decision {
@@ -14,18 +15,18 @@ export function withoutTarget(current: number, why: string): Decision {
   return { replicas: current, why: '', isFailed: true, conditions, warnings: [['FailedGetScale', why]] };
 }
 
-export function unchanged(decision: Decision): Decision {
+export function withUnchangedScale(decision: Decision): Decision {
   if (decision.conditions.some(({ type }) => type === 'AbleToScale')) return decision;
   const message = "the HPA controller was able to get the target's current scale";
   return { ...decision, conditions: [ableToScale('True', 'SucceededGetScale', message), ...decision.conditions] };
 }
 
-export function resized(decision: Decision): Decision {
+export function withSuccessfulRescale(decision: Decision): Decision {
   const message = `the HPA controller was able to update the target scale to ${decision.replicas}`;
   return { ...decision, conditions: [ableToScale('True', 'SucceededRescale', message), ...others(decision)] };
 }
 
-export function refused(decision: Decision, why: string): Decision {
+export function withFailedRescale(decision: Decision, why: string): Decision {
   const { replicas, why: reason, warnings = [] } = decision;
   const message = `the HPA controller was unable to update the target scale: ${why}`;
   return {

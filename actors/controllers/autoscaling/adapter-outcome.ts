@@ -9,14 +9,14 @@ import type {
   IPodsMetricSource,
 } from 'kubernetes-models/autoscaling/v2';
 import { milliOf, quantityOfMilli } from '../../../schemas/meta/quantity.js';
-import { selectorInGo } from './go-selector.js';
+import { formatGoSelector } from './go-selector.js';
 import type { MeteredPod } from './metered-pod.js';
 import { failure, type MetricOutcome } from './metric-outcome.js';
-import { isNear, type Measured, proposalByName } from './replica-proposal.js';
+import { isWithinTolerance, type Measured, proposalByName } from './replica-proposal.js';
 import { MetricError } from './resource-metric.js';
 
 /** An adapter's response: values in milli-units with the name of the object that each describes, or an error. */
-export type Told = readonly { readonly name: string; readonly milli: number }[] | { readonly why: string };
+export type AdapterResponse = readonly { readonly name: string; readonly milli: number }[] | { readonly why: string };
 
 export interface MeasuredTarget extends Measured {
   readonly namespace: string;
@@ -24,20 +24,20 @@ export interface MeasuredTarget extends Measured {
   readonly present: number;
 }
 
-type Values = Exclude<Told, { why: string }>;
+type Values = Exclude<AdapterResponse, { why: string }>;
 
-const isRefused = (told: Told): told is { readonly why: string } => 'why' in told;
+const isFailure = (told: AdapterResponse): told is { readonly why: string } => 'why' in told;
 
-export function adapterOutcome(metric: IMetricSpec, measured: MeasuredTarget, told: Told): MetricOutcome {
+export function adapterOutcome(metric: IMetricSpec, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
   const { pods, object, external } = metric;
   if (pods) return ofPods(pods, measured, told);
   if (object) return ofObject(object, measured, told);
   return ofExternal(external!, measured, told);
 }
 
-function ofPods({ metric, target }: IPodsMetricSource, measured: MeasuredTarget, told: Told): MetricOutcome {
+function ofPods({ metric, target }: IPodsMetricSource, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
   const failed = (message: string) => failure('FailedGetPodsMetric', message, 'pods metric value');
-  if (isRefused(told)) return failed(`unable to get metric ${metric.name}: ${told.why}`);
+  if (isFailure(told)) return failed(`unable to get metric ${metric.name}: ${told.why}`);
   try {
     const byName = new Map(told.map(({ name, milli }) => [name, milli]));
     const { replicas, current } = proposalByName(target.averageValue ?? 0, byName, measured);
@@ -49,7 +49,7 @@ function ofPods({ metric, target }: IPodsMetricSource, measured: MeasuredTarget,
   }
 }
 
-function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, told: Told): MetricOutcome {
+function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
   const { metric, describedObject, target } = source;
   const { kind, name } = describedObject;
   const isShared = target.averageValue !== undefined;
@@ -58,30 +58,32 @@ function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, told: T
   // The odd order of the message's parts matches Kubernetes.
   const refused = (why: string) =>
     failed(`unable to get metric ${metric.name}: ${kind} on ${measured.namespace} ${name}/${why}`);
-  if (isRefused(told)) return refused(told.why);
+  if (isFailure(told)) return refused(told.why);
   const proposed = proposalOf(target, told, measured);
   if (typeof proposed === 'string') return failed(proposed);
   const { replicas, current } = proposed;
-  const called = isShared ? externally(metric) : `${kind} metric ${metric.name}`;
+  const called = isShared ? externalMetricName(metric) : `${kind} metric ${metric.name}`;
   return { replicas, name: called, status: { type: 'Object', object: { describedObject, metric, current } } };
 }
 
-function ofExternal(source: IExternalMetricSource, measured: MeasuredTarget, told: Told): MetricOutcome {
+function ofExternal(source: IExternalMetricSource, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
   const { metric, target } = source;
   const { name, selector } = metric;
   const inner = target.averageValue === undefined ? `external metric ${name}` : `${name} external metric`;
   const failed = (message: string) =>
     failure('FailedGetExternalMetric', message, `${name} external metric value: failed to get ${inner}`);
-  if (isRefused(told))
-    return failed(`unable to get external metric ${measured.namespace}/${name}/${selectorInGo(selector)}: ${told.why}`);
+  if (isFailure(told))
+    return failed(
+      `unable to get external metric ${measured.namespace}/${name}/${formatGoSelector(selector)}: ${told.why}`,
+    );
   const proposed = proposalOf(target, told, measured);
   if (typeof proposed === 'string') return failed(proposed);
   const { replicas, current } = proposed;
-  return { replicas, name: externally(metric), status: { type: 'External', external: { metric, current } } };
+  return { replicas, name: externalMetricName(metric), status: { type: 'External', external: { metric, current } } };
 }
 
-const externally = ({ name, selector }: IExternalMetricSource['metric']): string =>
-  `external metric ${name}(${selectorInGo(selector)})`;
+const externalMetricName = ({ name, selector }: IExternalMetricSource['metric']): string =>
+  `external metric ${name}(${formatGoSelector(selector)})`;
 
 interface Proposed {
   readonly replicas: number;
@@ -98,13 +100,13 @@ function proposalOf(
   const usage = values.reduce((sum, { milli }) => sum + milli, 0);
   if (target.averageValue !== undefined) {
     const share = milliOf(target.averageValue);
-    const isEnough = isNear(usage / (share * present), tolerance);
+    const isEnough = isWithinTolerance(usage / (share * present), tolerance);
     const averageValue = quantityOfMilli(Math.ceil(usage / Math.max(1, present)));
     return { replicas: isEnough ? present : Math.ceil(usage / share), current: { averageValue } };
   }
   const ratio = usage / milliOf(target.value ?? 0);
   const current = { value: quantityOfMilli(usage) };
-  if (isNear(ratio, tolerance)) return { replicas, current };
+  if (isWithinTolerance(ratio, tolerance)) return { replicas, current };
   if (pods.length === 0)
     return 'unable to calculate ready pods: no pods returned by selector while calculating replica count';
   return { replicas: Math.ceil(ratio * Math.min(pods.filter(isReady).length, replicas)), current };

@@ -7,13 +7,13 @@ import { milliOf } from '../../../schemas/meta/quantity.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
 import type { MetricFailure, MetricOutcome, MetricProposal } from './metric-outcome.js';
 import type { Tolerance } from './replica-proposal.js';
-import { type ScalingMemory, withProposal } from './scaling-memory.js';
-import { ruled } from './scaling-rules.js';
+import { type ScalingHistory, withProposal } from './scaling-history.js';
+import { applyScalingRules } from './scaling-rules.js';
 
 export type AutoscalerSpec = NonNullable<HorizontalPodAutoscaler['spec']>;
 
 /** One of the three HorizontalPodAutoscaler conditions. */
-export interface Stated {
+export interface ScalingCondition {
   readonly type: 'AbleToScale' | 'ScalingActive' | 'ScalingLimited';
   readonly status: 'True' | 'False';
   readonly reason: string;
@@ -24,10 +24,10 @@ export interface Decision {
   readonly replicas: number;
   /** The reason for rescaling, or '' if the size does not change. */
   readonly why: string;
-  readonly conditions: readonly Stated[];
+  readonly conditions: readonly ScalingCondition[];
   readonly metrics?: readonly IMetricStatus[];
   readonly warnings?: readonly (readonly [reason: string, message: string])[];
-  readonly memory?: ScalingMemory;
+  readonly memory?: ScalingHistory;
   /** Reading the target, computing the replica count or rescaling failed. */
   readonly isFailed?: boolean;
 }
@@ -41,7 +41,7 @@ export function toleranceOf({ behavior }: AutoscalerSpec): Tolerance {
 }
 
 /** Returns the decision that follows from the replica count alone, or undefined if metrics are needed. */
-export function withoutMetrics(
+export function decideWithoutMetrics(
   { minReplicas = 1, maxReplicas }: AutoscalerSpec,
   current: number,
 ): Decision | undefined {
@@ -49,7 +49,7 @@ export function withoutMetrics(
   if (current > maxReplicas) return moved(maxReplicas, 'Current number of replicas above Spec.MaxReplicas');
   if (current === 0) {
     const message = 'scaling is disabled since the replica count of the target is zero';
-    const disabled: Stated = { type: 'ScalingActive', status: 'False', reason: 'ScalingDisabled', message };
+    const disabled: ScalingCondition = { type: 'ScalingActive', status: 'False', reason: 'ScalingDisabled', message };
     return { replicas: 0, why: '', conditions: [disabled] };
   }
   if (current < minReplicas) return moved(minReplicas, 'Current number of replicas below Spec.MinReplicas');
@@ -57,7 +57,7 @@ export function withoutMetrics(
 }
 
 /** The decision when the selector is missing, invalid or ambiguous. `event` is given if its wording differs. */
-export function withoutPods(
+export function decideWithoutPods(
   current: number,
   reason: string,
   message: string,
@@ -69,11 +69,11 @@ export function withoutPods(
 }
 
 /** Decides by the highest proposal of all metrics. `current` is the target's `spec.replicas`. */
-export function byMetrics(
+export function decideByMetrics(
   spec: AutoscalerSpec,
   current: number,
   outcomes: readonly MetricOutcome[],
-  memory: ScalingMemory,
+  memory: ScalingHistory,
   nowMs: number,
 ): Decision {
   const proposals = outcomes.filter((one): one is MetricProposal => 'replicas' in one);
@@ -89,7 +89,12 @@ export function byMetrics(
     return failed(current, failures, outcomes.length, { metrics, warnings });
   const { replicas: proposed, name } = highest;
   const { minReplicas: min = 1, maxReplicas: max } = spec;
-  const { replicas, able, limit, isLimited } = ruled(spec.behavior, { current, proposed, min, max }, memory, nowMs);
+  const { replicas, able, limit, isLimited } = applyScalingRules(
+    spec.behavior,
+    { current, proposed, min, max },
+    memory,
+    nowMs,
+  );
   const why = proposed > current ? `${name} above target` : 'All metrics below target';
   const found = `the HPA was able to successfully calculate a replica count from ${name}`;
   return {

@@ -1,13 +1,17 @@
 /** Builds a HorizontalPodAutoscaler's status. Pure. */
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
-import type { Decision, Stated } from './autoscaler-decision.js';
+import type { Decision, ScalingCondition } from './autoscaler-decision.js';
 
 type Status = NonNullable<HorizontalPodAutoscaler['status']>;
 type Condition = NonNullable<Status['conditions']>[number];
 
 /** Keeps conditions in the order of first appearance, which Argo CD relies on. Other conditions are preserved. */
-function withConditions(known: readonly Condition[] = [], stated: readonly Stated[], nowMs: number): Condition[] {
+function withConditions(
+  known: readonly Condition[] = [],
+  stated: readonly ScalingCondition[],
+  nowMs: number,
+): Condition[] {
   const conditions = [...known];
   for (const next of stated) {
     const at = conditions.findIndex(({ type }) => type === next.type);

@@ -1,7 +1,7 @@
 /** Formats a selector as the Go struct that Kubernetes prints in its autoscaler's messages. Pure. */
 import type { IMetricIdentifier } from 'kubernetes-models/autoscaling/v2';
 
-export function selectorInGo(selector: IMetricIdentifier['selector']): string {
+export function formatGoSelector(selector: IMetricIdentifier['selector']): string {
   if (!selector) return 'nil';
   const labels = Object.entries(selector.matchLabels ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const equalities = labels.map(([key, value]) => `${key}: ${value},`).join('');

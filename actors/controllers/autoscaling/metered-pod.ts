@@ -1,6 +1,6 @@
 /** The autoscaler's view of a pod: the state that decides whether it counts, and its resource requests. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
-import { type Amounts, podNeeds } from '../../../schemas/kinds/pod/pod-needs.js';
+import { type Amounts, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
 import type { Container, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 
@@ -52,17 +52,17 @@ function projectPod({ metadata, spec, status }: Pod, key: ObjectKey): MeteredPod
     startedMs: status?.startTime ? parseTime(status.startTime) : undefined,
     ready: ready && { isTrue: ready.status === 'True', sinceMs: parseTime(ready.lastTransitionTime ?? '') || 0 },
     containers: [...spec.containers, ...sidecars].map(requestsOf),
-    podRequests: spec.resources?.requests && podNeeds(spec),
+    podRequests: spec.resources?.requests && podRequests(spec),
   };
 }
 
 /** Returns the index key for objects with a label, or for all objects of the namespace if no label is given. */
-export const placeOf = (namespace: string, label?: string, value?: string): string =>
+export const labelIndexKey = (namespace: string, label?: string, value?: string): string =>
   label === undefined ? namespace : `${namespace}/${label}=${value}`;
 
-const placesOf = ({ namespace, labels = {} }: MeteredPod): string[] => [
-  placeOf(namespace),
-  ...Object.entries(labels).map(([label, value]) => placeOf(namespace, label, value)),
+const labelIndexKeys = ({ namespace, labels = {} }: MeteredPod): string[] => [
+  labelIndexKey(namespace),
+  ...Object.entries(labels).map(([label, value]) => labelIndexKey(namespace, label, value)),
 ];
 
 const isPod = (object: { kind: string }): object is Pod => object.kind === 'Pod';
@@ -71,5 +71,5 @@ const isPod = (object: { kind: string }): object is Pod => object.kind === 'Pod'
 export const meteredPodsView: ViewSpec<MeteredPod> = {
   type: 'pods',
   project: (object, key) => (isPod(object) ? projectPod(object, key) : undefined),
-  indexes: { place: placesOf },
+  indexes: { place: labelIndexKeys },
 };

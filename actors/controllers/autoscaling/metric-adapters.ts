@@ -8,8 +8,8 @@ import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { parseJson } from '../../../schemas/encoding/parse-json.js';
 import { milliOf } from '../../../schemas/meta/quantity.js';
 import { messageOf } from '../write-errors.js';
-import type { Told } from './adapter-outcome.js';
-import { type Asking, type MetricQuestion, questionOf } from './metric-question.js';
+import type { AdapterResponse } from './adapter-outcome.js';
+import { type QueryTarget, type MetricQuery, buildMetricQuery } from './metric-query.js';
 
 const USER = controllerUser('horizontal-pod-autoscaler');
 
@@ -32,12 +32,12 @@ export class MetricAdapters {
   ) {}
 
   /** Fetches a metric's values. Never rejects: a failure is returned as `why`. */
-  async told(metric: IMetricSpec, asking: Omit<Asking, 'resourceOf'>): Promise<Told> {
+  async told(metric: IMetricSpec, asking: Omit<QueryTarget, 'resourceOf'>): Promise<AdapterResponse> {
     const api = metric.external ? 'external' : 'custom';
     try {
-      const resourceOf: Asking['resourceOf'] = (apiVersion, kind) => this.#resourceOf(apiVersion, kind);
-      const question = questionOf(metric, { ...asking, resourceOf });
-      const { items = [] } = question ? await this.#ask(question) : {};
+      const resourceOf: QueryTarget['resourceOf'] = (apiVersion, kind) => this.#resourceOf(apiVersion, kind);
+      const question = buildMetricQuery(metric, { ...asking, resourceOf });
+      const { items = [] } = question ? await this.#request(question) : {};
       if (metric.object && items.length !== 1)
         throw new Error(`the custom metrics API server returned ${items.length} results when we asked for exactly one`);
       if (items.length === 0) return { why: `no metrics returned from ${api} metrics API` };
@@ -55,18 +55,18 @@ export class MetricAdapters {
     throw new Error(`unable to map kind ${group ? `${kind}.${group}` : kind} to resource: ${why}`);
   }
 
-  async #ask({ api, path, about }: MetricQuestion): Promise<MetricValueList> {
+  async #request({ api, path, about }: MetricQuery): Promise<MetricValueList> {
     const adapter = await this.#adapterOf(api);
     if (!adapter && api === 'custom') throw new Error('no custom metrics API (custom.metrics.k8s.io) registered');
-    if (!adapter) throw new Error(refusal(404, about));
+    if (!adapter) throw new Error(statusMessage(404, about));
     const answer = adapter.isAvailable
       ? await this.servers.ask(adapter, `/apis/${adapter.apiVersion}${path}`, USER).catch(() => AWAY)
       : AWAY;
     if (answer.status === 200) return parseJson(answer.body).value as MetricValueList;
-    throw new Error(saidBy(answer.body) ?? refusal(answer.status, about));
+    throw new Error(messageIn(answer.body) ?? statusMessage(answer.status, about));
   }
 
-  async #adapterOf(api: MetricQuestion['api']): Promise<RemoteApi | undefined> {
+  async #adapterOf(api: MetricQuery['api']): Promise<RemoteApi | undefined> {
     await this.apis.start();
     const known = VERSIONS[api].flatMap((apiVersion) => this.apis.of(apiVersion) ?? []);
     return known.find(({ isAvailable }) => isAvailable) ?? known[0];
@@ -77,7 +77,7 @@ export class MetricAdapters {
 const AWAY = { status: 503, body: Buffer.alloc(0) };
 
 /** Returns the message if the body is a Status. */
-function saidBy(body: Buffer): string | undefined {
+function messageIn(body: Buffer): string | undefined {
   try {
     return (parseJson(body).value as { message?: string }).message;
   } catch {
@@ -86,7 +86,7 @@ function saidBy(body: Buffer): string | undefined {
 }
 
 /** Returns the message that Kubernetes clients produce for a response that is not a Status. */
-function refusal(status: number, about: string): string {
+function statusMessage(status: number, about: string): string {
   const why =
     status === 404
       ? 'the server could not find the requested resource'

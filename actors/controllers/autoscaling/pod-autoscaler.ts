@@ -16,10 +16,16 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { HorizontalPodAutoscaler, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { isRoutine, messageOf } from '../write-errors.js';
-import { refused, resized, unchanged, withoutTarget } from './able-to-scale.js';
-import { byMetrics, type Decision, toleranceOf, withoutMetrics, withoutPods } from './autoscaler-decision.js';
+import { withFailedRescale, withSuccessfulRescale, withUnchangedScale, withoutTarget } from './able-to-scale.js';
+import {
+  decideByMetrics,
+  type Decision,
+  toleranceOf,
+  decideWithoutMetrics,
+  decideWithoutPods,
+} from './autoscaler-decision.js';
 import { statusAfter } from './autoscaler-status.js';
-import { firstLooks, untilShared } from './look-times.js';
+import { initialSchedule, alignToSecond } from './sync-schedule.js';
 import { adapterOutcome } from './adapter-outcome.js';
 import type { MetricAdapters } from './metric-adapters.js';
 import { resourceOutcome } from './metric-outcome.js';
@@ -28,11 +34,11 @@ import { isMinorChange } from './minor-change.js';
 import { RecentUsages } from './recent-usages.js';
 import { RepeatedWarnings } from './repeated-warnings.js';
 import { resize, type ScaleTarget, targetOf } from './scale-target.js';
-import { firstMemory, type ScalingMemory, withChange } from './scaling-memory.js';
+import { initialHistory, type ScalingHistory, withChange } from './scaling-history.js';
 import { TargetSelectors } from './target-selectors.js';
 
 const AUTOSCALERS = 'horizontalpodautoscalers.autoscaling';
-const LOOK_MS = 15_000;
+const SYNC_PERIOD_MS = 15_000;
 /**
  * Retry interval while a new autoscaler fails, usually for lack of metrics. Tools that wait for a rollout treat it as
  * broken until then.
@@ -57,9 +63,9 @@ function whyNone(error: unknown): string {
 }
 
 /** In-memory state of an autoscaler. */
-interface Known {
+interface AutoscalerState {
   readonly uid: string;
-  memory: ScalingMemory;
+  memory: ScalingHistory;
   /** When its status was last written. */
   writtenMs: number;
 }
@@ -69,7 +75,7 @@ export class PodAutoscaler implements Controller {
   readonly home = podsHome;
   readonly concurrency = 16;
   readonly #selectors = new TargetSelectors();
-  readonly #known = new Map<ObjectKey, Known>();
+  readonly #states = new Map<ObjectKey, AutoscalerState>();
   #context!: ControllerContext;
   #autoscalers!: View<HorizontalPodAutoscaler>;
   #usages!: RecentUsages;
@@ -90,7 +96,7 @@ export class PodAutoscaler implements Controller {
     context.watchChanges(this.#autoscalers, ({ key, before, after }) =>
       before && after && deepEqual(before.spec, after.spec) ? [] : [key],
     );
-    const { afterMs, untouched } = firstLooks(this.#autoscalers.all(), LOOK_MS);
+    const { afterMs, untouched } = initialSchedule(this.#autoscalers.all(), SYNC_PERIOD_MS);
     for (const [key, ms] of afterMs) context.enqueue(key, ms);
     if (untouched.length === 0) return;
     const fields = { controller: this.name, count: untouched.length, first: untouched.slice(0, 10) };
@@ -108,16 +114,16 @@ export class PodAutoscaler implements Controller {
     const decision =
       typeof target === 'string'
         ? withoutTarget(current, target)
-        : await this.#carryOut(key, autoscaler, target, client);
+        : await this.#applyDecision(key, autoscaler, target, client);
     for (const [reason, message] of decision.warnings ?? []) this.#warnings.tell(autoscaler, reason, message);
     await this.#writeStatus(key, autoscaler, current, decision, client);
-    const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? SOON_MS : LOOK_MS;
-    return again(untilShared(pauseMs, this.#context.clock.monotonic()));
+    const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? SOON_MS : SYNC_PERIOD_MS;
+    return again(alignToSecond(pauseMs, this.#context.clock.monotonic()));
   }
 
   #forget(key: ObjectKey): void {
     this.#selectors.forget(key);
-    this.#known.delete(key);
+    this.#states.delete(key);
   }
 
   #isNew({ metadata }: HorizontalPodAutoscaler): boolean {
@@ -128,19 +134,19 @@ export class PodAutoscaler implements Controller {
     const { spec, metadata } = autoscaler;
     const { replicas, present, selector } = target;
     const { namespace = '' } = metadata;
-    const known = this.#knownOf(key, autoscaler, replicas);
-    const simple = withoutMetrics(spec!, replicas);
+    const known = this.#stateOf(key, autoscaler, replicas);
+    const simple = decideWithoutMetrics(spec!, replicas);
     if (simple) return simple;
     if (selector === '') {
       const message = "the HPA target's scale is missing a selector";
-      return withoutPods(replicas, 'InvalidSelector', message, ['SelectorRequired', 'selector is required']);
+      return decideWithoutPods(replicas, 'InvalidSelector', message, ['SelectorRequired', 'selector is required']);
     }
     const pods = this.#selectors.select(key, namespace, selector, await this.#podsView());
-    if (typeof pods === 'string') return withoutPods(replicas, 'InvalidSelector', pods);
+    if (typeof pods === 'string') return decideWithoutPods(replicas, 'InvalidSelector', pods);
     const rivals = this.#selectors.of(pods);
     if (rivals.size > 1) {
       const message = `pods by selector ${selector} are controlled by multiple HPAs: [${[...rivals].sort().join(' ')}]`;
-      return withoutPods(replicas, 'AmbiguousSelector', message);
+      return decideWithoutPods(replicas, 'AmbiguousSelector', message);
     }
     const metrics = spec!.metrics ?? [];
     const isMeasured = metrics.some(({ resource, containerResource }) => resource ?? containerResource);
@@ -154,21 +160,21 @@ export class PodAutoscaler implements Controller {
         return adapterOutcome(metric, measured, await this.adapters.told(metric, { namespace, podSelector: selector }));
       }),
     );
-    const decision = byMetrics(spec!, replicas, outcomes, known.memory, this.#context.clock.monotonic());
+    const decision = decideByMetrics(spec!, replicas, outcomes, known.memory, this.#context.clock.monotonic());
     if (decision.memory) known.memory = decision.memory;
     return decision;
   }
 
-  #knownOf(key: ObjectKey, { metadata: { uid }, status }: HorizontalPodAutoscaler, replicas: number): Known {
-    const known = this.#known.get(key);
+  #stateOf(key: ObjectKey, { metadata: { uid }, status }: HorizontalPodAutoscaler, replicas: number): AutoscalerState {
+    const known = this.#states.get(key);
     if (known?.uid === uid) return known;
     // The history uses monotonic time. Otherwise setting the clock back would delay scale-down by as much.
     const { clock } = this.#context;
     const agoMs = status?.lastScaleTime ? Math.max(0, clock.now() - parseTime(status.lastScaleTime)) : undefined;
     const nowMs = clock.monotonic();
-    const memory = firstMemory(replicas, agoMs === undefined ? undefined : nowMs - agoMs, nowMs);
+    const memory = initialHistory(replicas, agoMs === undefined ? undefined : nowMs - agoMs, nowMs);
     const first = { uid, memory, writtenMs: Number.NEGATIVE_INFINITY };
-    this.#known.set(key, first);
+    this.#states.set(key, first);
     return first;
   }
 
@@ -181,7 +187,7 @@ export class PodAutoscaler implements Controller {
   }
 
   /** Decides and rescales. Returns the decision with its result. Throws ConflictError if the target has changed. */
-  async #carryOut(
+  async #applyDecision(
     key: ObjectKey,
     autoscaler: HorizontalPodAutoscaler,
     target: ScaleTarget,
@@ -189,18 +195,18 @@ export class PodAutoscaler implements Controller {
   ): Promise<Decision> {
     const decision = await this.#decide(key, autoscaler, target);
     const { replicas, why } = decision;
-    if (why === '') return unchanged(decision);
+    if (why === '') return withUnchangedScale(decision);
     try {
       await resize(target, replicas, client);
     } catch (error) {
       if (isRoutine(error)) throw error;
-      return refused(decision, messageOf(error));
+      return withFailedRescale(decision, messageOf(error));
     }
     const { events, clock } = this.#context;
     events.record(autoscaler, 'Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${why}`);
-    const known = this.#known.get(key);
+    const known = this.#states.get(key);
     if (known) known.memory = withChange(known.memory, replicas - target.replicas, clock.monotonic());
-    return resized(decision);
+    return withSuccessfulRescale(decision);
   }
 
   async #writeStatus(
@@ -212,7 +218,7 @@ export class PodAutoscaler implements Controller {
   ): Promise<void> {
     const nowMs = this.#context.clock.monotonic();
     const status = statusAfter(autoscaler.status, current, decision, this.#context.clock.now());
-    const known = this.#known.get(key);
+    const known = this.#states.get(key);
     const isRecent = known !== undefined && nowMs - known.writtenMs < MINOR_MS;
     if (isRecent ? isMinorChange(autoscaler.status, status) : deepEqual(status, autoscaler.status)) return;
     const { uid, resourceVersion } = autoscaler.metadata;

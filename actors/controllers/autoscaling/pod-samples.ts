@@ -8,24 +8,24 @@ const STARTING_MS = 5 * 60_000;
 const FIRST_READINESS_MS = 30_000;
 
 /** Usage per pod, in millicores or millibytes. */
-export type Used = Map<MeteredPod, number>;
+export type UsageByPod = Map<MeteredPod, number>;
 
 export interface Samples {
   /** Usage of the pods that count as ready for this resource. */
-  readonly used: Used;
+  readonly used: UsageByPod;
   readonly unready: readonly MeteredPod[];
   /** Pods that are past Pending but have no metric. */
   readonly missing: readonly MeteredPod[];
 }
 
-export interface Asked {
+export interface RequestedResource {
   readonly resource: string;
   /** If absent, all containers count. */
   readonly container?: string | undefined;
 }
 
 /** Returns undefined if the resource is not measured or the container does not exist. */
-function amountOf({ containers }: PodUsage, { resource, container }: Asked): number | undefined {
+function amountOf({ containers }: PodUsage, { resource, container }: RequestedResource): number | undefined {
   if (resource !== 'cpu' && resource !== 'memory') return undefined;
   const chosen = containers.filter(({ name }) => container === undefined || name === container);
   if (chosen.length === 0) return undefined;
@@ -47,7 +47,7 @@ export function samplesBy(
   amountOf: (pod: MeteredPod) => number | undefined,
   isIdle: (pod: MeteredPod) => boolean = () => false,
 ): Samples {
-  const used: Used = new Map();
+  const used: UsageByPod = new Map();
   const unready: MeteredPod[] = [];
   const missing: MeteredPod[] = [];
   for (const pod of pods) {
@@ -64,7 +64,7 @@ export function samplesBy(
 export function samplesOf(
   pods: readonly MeteredPod[],
   usages: ReadonlyMap<string, PodUsage>,
-  asked: Asked,
+  asked: RequestedResource,
   nowMs: number,
 ): Samples {
   const usedBy = (pod: MeteredPod) => {

@@ -33,11 +33,11 @@ export class RecentUsages {
       this.#sinceMs = nowMs;
     }
     let usage = this.#ofNodes.get(name);
-    if (!usage) this.#ofNodes.set(name, (usage = this.#ask(name)));
+    if (!usage) this.#ofNodes.set(name, (usage = this.#request(name)));
     return usage;
   }
 
-  async #ask(name: string): Promise<OfNode> {
+  async #request(name: string): Promise<OfNode> {
     const usage = await this.reader.of(name);
     return new Map(usage?.pods.map((pod) => [pod.uid, pod]));
   }

@@ -3,26 +3,26 @@
  * every five minutes.
  */
 import type { Clock } from '../../../runtime/process/clock.js';
-import type { Concerned, ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
+import type { InvolvedObject, ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 
 const AGAIN_MS = 5 * 60_000;
 const REMEMBERED_MAX = 10_000;
 
 export class RepeatedWarnings {
   /** When each warning was last recorded. */
-  readonly #toldMs = new Map<string, number>();
+  readonly #recordedMs = new Map<string, number>();
 
   constructor(
     private readonly events: ControllerEvents,
     private readonly clock: Clock,
   ) {}
 
-  tell(about: Concerned, reason: string, message: string): void {
+  tell(about: InvolvedObject, reason: string, message: string): void {
     const id = `${about.metadata.uid} ${reason} ${message}`;
     const nowMs = this.clock.monotonic();
-    if (nowMs - (this.#toldMs.get(id) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
-    if (this.#toldMs.size >= REMEMBERED_MAX) this.#toldMs.clear();
-    this.#toldMs.set(id, nowMs);
+    if (nowMs - (this.#recordedMs.get(id) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
+    if (this.#recordedMs.size >= REMEMBERED_MAX) this.#recordedMs.clear();
+    this.#recordedMs.set(id, nowMs);
     this.events.record(about, 'Warning', reason, message);
   }
 }

@@ -6,7 +6,7 @@
  */
 import type { PodUsage } from '../../../schemas/messages/node-usage.js';
 import type { MeteredPod } from './metered-pod.js';
-import { type Samples, samplesBy, samplesOf, type Used } from './pod-samples.js';
+import { type Samples, samplesBy, samplesOf, type UsageByPod } from './pod-samples.js';
 import { MetricError, type Proposal, type ResourceMetric } from './resource-metric.js';
 import { averageTarget, type Target, utilizationTarget } from './resource-target.js';
 
@@ -26,7 +26,8 @@ export interface Measured {
   readonly nowMs: number;
 }
 
-export const isNear = (ratio: number, { up, down }: Tolerance): boolean => 1 - down <= ratio && ratio <= 1 + up;
+export const isWithinTolerance = (ratio: number, { up, down }: Tolerance): boolean =>
+  1 - down <= ratio && ratio <= 1 + up;
 
 /** Throws MetricError. */
 export function proposalOf(metric: ResourceMetric, measured: Measured): Proposal {
@@ -62,13 +63,13 @@ function wanted(target: Target, { used, unready, missing }: Samples, { replicas,
   const ratio = target.ratioOf(used);
   const isGrowing = ratio > 1;
   if (missing.length === 0 && !(isGrowing && unready.length > 0))
-    return isNear(ratio, tolerance) ? replicas : scaled(ratio, used.size);
+    return isWithinTolerance(ratio, tolerance) ? replicas : scaled(ratio, used.size);
   // For missing and unready pods, assume the values that weigh against the change.
-  const cautious: Used = new Map(used);
+  const cautious: UsageByPod = new Map(used);
   if (ratio !== 1) for (const pod of missing) cautious.set(pod, isGrowing ? 0 : target.fullOf(pod));
   if (isGrowing) for (const pod of unready) cautious.set(pod, 0);
   const next = target.ratioOf(cautious);
-  if (isNear(next, tolerance) || next > 1 !== isGrowing) return replicas;
+  if (isWithinTolerance(next, tolerance) || next > 1 !== isGrowing) return replicas;
   const proposed = scaled(next, cautious.size);
   return proposed > replicas === isGrowing ? proposed : replicas;
 }

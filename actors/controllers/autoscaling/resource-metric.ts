@@ -1,10 +1,10 @@
 /** Types for resource metrics and the proposals computed from them. */
-import type { Asked } from './pod-samples.js';
+import type { RequestedResource } from './pod-samples.js';
 
 /** A metric is unavailable or unusable. The message gives the reason. */
 export class MetricError extends Error {}
 
-export interface ResourceMetric extends Asked {
+export interface ResourceMetric extends RequestedResource {
   /** Either this or `averageValue` is set. */
   readonly utilizationPercent?: number | undefined;
   readonly averageValue?: string | number | undefined;

@@ -1,19 +1,19 @@
 /** The two kinds of resource target: a percentage of the pods' requests, or an average value. Pure. */
 import { milliOf, quantityOfBytes, quantityOfMilli } from '../../../schemas/meta/quantity.js';
 import type { MeteredPod, RequestingContainer } from './metered-pod.js';
-import type { Used } from './pod-samples.js';
+import type { UsageByPod } from './pod-samples.js';
 import { MetricError, type Proposal, type ResourceMetric } from './resource-metric.js';
 
 export interface Target {
   /** Current usage divided by target usage. */
-  ratioOf(used: Used): number;
+  ratioOf(used: UsageByPod): number;
   /** The usage assumed for a pod without metrics when scaling down. */
   fullOf(pod: MeteredPod): number;
-  currentOf(used: Used): Proposal['current'];
+  currentOf(used: UsageByPod): Proposal['current'];
 }
 
 const sumOf = (amounts: Iterable<number>): number => [...amounts].reduce((sum, one) => sum + one, 0);
-const averageOf = (used: Used): number => Math.trunc(sumOf(used.values()) / used.size);
+const averageOf = (used: UsageByPod): number => Math.trunc(sumOf(used.values()) / used.size);
 
 /** Formats the amount in the resource's customary unit. */
 const quantityOf = (resource: string, milli: number): string =>
@@ -32,7 +32,7 @@ export function averageTarget({ resource, averageValue = 0 }: ResourceMetric): T
 export function utilizationTarget(metric: ResourceMetric, pods: readonly MeteredPod[]): Target {
   const { resource, utilizationPercent = 0 } = metric;
   const requests = new Map(pods.map((pod) => [pod, requestOf(pod, metric)]));
-  const percentOf = (used: Used) => {
+  const percentOf = (used: UsageByPod) => {
     const requested = sumOf([...used.keys()].map((pod) => requests.get(pod) ?? 0));
     if (requested === 0) throw new MetricError('no metrics returned matched known pods');
     return Math.trunc((sumOf(used.values()) * 100) / requested);

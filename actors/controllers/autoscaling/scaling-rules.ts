@@ -1,7 +1,7 @@
 /** Limits a proposed replica count by stabilization windows, scaling policies and min/max bounds. Pure. */
 import type { IHPAScalingPolicy, IHPAScalingRules } from 'kubernetes-models/autoscaling/v2';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
-import { grownWithin, proposedWithin, type ScalingMemory } from './scaling-memory.js';
+import { grownWithin, proposedWithin, type ScalingHistory } from './scaling-history.js';
 
 export interface Sizes {
   readonly current: number;
@@ -11,49 +11,52 @@ export interface Sizes {
 }
 
 /** A reason and its message, for a condition. */
-export type Said = readonly [reason: string, message: string];
+export type ConditionReason = readonly [reason: string, message: string];
 
-export interface Ruled {
+export interface NormalizedReplicas {
   readonly replicas: number;
   /** For AbleToScale. */
-  readonly able: Said;
+  readonly able: ConditionReason;
   /** For ScalingLimited. */
-  readonly limit: Said;
+  readonly limit: ConditionReason;
   readonly isLimited: boolean;
 }
 
 const SHRINK_WINDOW_SECONDS = 300;
-const READY: Said = ['ReadyForNewScale', 'recommended size matches current size'];
-const SHRINKS_LATER: Said = [
+const READY: ConditionReason = ['ReadyForNewScale', 'recommended size matches current size'];
+const SHRINKS_LATER: ConditionReason = [
   'ScaleDownStabilized',
   'recent recommendations were higher than current one, applying the highest recent recommendation',
 ];
-const GROWS_LATER: Said = [
+const GROWS_LATER: ConditionReason = [
   'ScaleUpStabilized',
   'recent recommendations were lower than current one, applying the lowest recent recommendation',
 ];
-const IN_RANGE: Said = ['DesiredWithinRange', 'the desired count is within the acceptable range'];
-const TOO_MANY: Said = ['TooManyReplicas', 'the desired replica count is more than the maximum replica count'];
-const TOO_FEW: Said = ['TooFewReplicas', 'the desired replica count is less than the minimum replica count'];
-const GROWS_TOO_FAST: Said = [
+const IN_RANGE: ConditionReason = ['DesiredWithinRange', 'the desired count is within the acceptable range'];
+const TOO_MANY: ConditionReason = [
+  'TooManyReplicas',
+  'the desired replica count is more than the maximum replica count',
+];
+const TOO_FEW: ConditionReason = ['TooFewReplicas', 'the desired replica count is less than the minimum replica count'];
+const GROWS_TOO_FAST: ConditionReason = [
   'ScaleUpLimit',
   'the desired replica count is increasing faster than the maximum scale rate',
 ];
-const SHRINKS_TOO_FAST: Said = [
+const SHRINKS_TOO_FAST: ConditionReason = [
   'ScaleDownLimit',
   'the desired replica count is decreasing faster than the maximum scale rate',
 ];
 
 /** `memory` must not contain the current proposal yet. */
-export function ruled(
+export function applyScalingRules(
   behavior: NonNullable<HorizontalPodAutoscaler['spec']>['behavior'],
   sizes: Sizes,
-  memory: ScalingMemory,
+  memory: ScalingHistory,
   nowMs: number,
-): Ruled {
+): NormalizedReplicas {
   const { current, proposed } = sizes;
   const { scaleUp = {}, scaleDown = {} } = behavior ?? {};
-  const stable = behavior ? stabilized(scaleUp, scaleDown, sizes, memory, nowMs) : highestLately(sizes, memory, nowMs);
+  const stable = behavior ? stabilized(scaleUp, scaleDown, sizes, memory, nowMs) : highestRecent(sizes, memory, nowMs);
   const late = behavior && proposed >= current ? GROWS_LATER : SHRINKS_LATER;
   const able = stable === proposed ? READY : late;
   const growth = behavior ? limitOf(scaleUp, 1, current, memory, nowMs) : Math.max(2 * current, 4);
@@ -62,14 +65,14 @@ export function ruled(
   return { replicas, able, limit, isLimited: replicas !== stable };
 }
 
-const highestLately = ({ proposed }: Sizes, memory: ScalingMemory, nowMs: number): number =>
+const highestRecent = ({ proposed }: Sizes, memory: ScalingHistory, nowMs: number): number =>
   Math.max(proposed, ...proposedWithin(memory, SHRINK_WINDOW_SECONDS, nowMs));
 
 function stabilized(
   up: IHPAScalingRules,
   down: IHPAScalingRules,
   { current, proposed }: Sizes,
-  memory: ScalingMemory,
+  memory: ScalingHistory,
   nowMs: number,
 ): number {
   const { stabilizationWindowSeconds: upWindow = 0 } = up;
@@ -79,7 +82,12 @@ function stabilized(
   return Math.min(highest, Math.max(lowest, current));
 }
 
-function bounded(wanted: number, { current, min, max }: Sizes, growth: number, shrinkage: number): [number, Said] {
+function bounded(
+  wanted: number,
+  { current, min, max }: Sizes,
+  growth: number,
+  shrinkage: number,
+): [number, ConditionReason] {
   const [most, whyMost] = max > growth ? [Math.max(growth, current), GROWS_TOO_FAST] : [max, TOO_MANY];
   const [least, whyLeast] = min < shrinkage ? [Math.min(shrinkage, current), SHRINKS_TOO_FAST] : [min, TOO_FEW];
   if (wanted > most) return [most, whyMost];
@@ -92,7 +100,7 @@ function limitOf(
   { selectPolicy, policies = [] }: IHPAScalingRules,
   direction: 1 | -1,
   current: number,
-  memory: ScalingMemory,
+  memory: ScalingHistory,
   nowMs: number,
 ): number {
   if (selectPolicy === 'Disabled' || policies.length === 0) return current;

@@ -6,7 +6,7 @@ import type { View } from '../../../runtime/views/view.js';
 import { compileLabelSelector, type LabelPredicate } from '../../../schemas/meta/label-selector.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { messageOf } from '../write-errors.js';
-import { type MeteredPod, placeOf } from './metered-pod.js';
+import { type MeteredPod, labelIndexKey } from './metered-pod.js';
 
 interface Selecting {
   readonly text: string;
@@ -41,8 +41,8 @@ export class TargetSelectors {
   of(pods: readonly MeteredPod[]): ReadonlySet<ObjectKey> {
     const found = new Set<ObjectKey>();
     for (const { namespace, labels = {} } of pods) {
-      const places = Object.entries(labels).map(([label, value]) => placeOf(namespace, label, value));
-      for (const place of [placeOf(namespace), ...places])
+      const places = Object.entries(labels).map(([label, value]) => labelIndexKey(namespace, label, value));
+      for (const place of [labelIndexKey(namespace), ...places])
         for (const key of this.#byPlace.get(place) ?? []) if (this.#known.get(key)?.matches(labels)) found.add(key);
     }
     return found;
@@ -60,7 +60,7 @@ export class TargetSelectors {
     const known = this.#known.get(autoscaler);
     if (known?.text === text) return known;
     const [, label, value] = EQUALITY.exec(text) ?? [];
-    const selecting = { text, place: placeOf(namespace, label, value), matches: compileLabelSelector(text) };
+    const selecting = { text, place: labelIndexKey(namespace, label, value), matches: compileLabelSelector(text) };
     this.forget(autoscaler);
     this.#known.set(autoscaler, selecting);
     const keys = this.#byPlace.get(selecting.place) ?? new Set();

@@ -33,7 +33,7 @@ export class EventExpiry {
   ) {}
 
   start(): void {
-    this.#after(ROUND_MS, () => void this.#look(this.owned()[Symbol.iterator]()));
+    this.#after(ROUND_MS, () => void this.#sweep(this.owned()[Symbol.iterator]()));
   }
 
   stop(): void {
@@ -45,13 +45,13 @@ export class EventExpiry {
     if (!this.#isStopped) this.#timer = this.clock.after(ms, act);
   }
 
-  async #look(events: Iterator<CacheEntry>): Promise<void> {
+  async #sweep(events: Iterator<CacheEntry>): Promise<void> {
     const { expired, isLast } = this.#nextExpired(events);
     const forget = ({ key, uid, resourceVersion }: CacheEntry) =>
       unlessGone(this.client.delete('events', key, { preconditions: { uid, resourceVersion } }, { isExpiry: true }));
     await inBatches(expired, forget).catch(() => undefined); // The next scan retries failed deletes.
     if (isLast) this.start();
-    else this.#after(NEXT_LOOK_MS, () => void this.#look(events));
+    else this.#after(NEXT_LOOK_MS, () => void this.#sweep(events));
   }
 
   #nextExpired(events: Iterator<CacheEntry>): { expired: CacheEntry[]; isLast: boolean } {
@@ -62,14 +62,14 @@ export class EventExpiry {
       const { done, value: entry } = events.next();
       if (done) return { expired, isLast: true };
       // Most Events were created too recently, which can be checked without parsing them.
-      if (createdAt(entry.bytes) <= oldest && lastTold(entry.object as Event) <= oldestMs) expired.push(entry);
+      if (createdAt(entry.bytes) <= oldest && lastSeen(entry.object as Event) <= oldestMs) expired.push(entry);
     }
     return { expired, isLast: false };
   }
 }
 
 /** Returns the Event's latest timestamp, in milliseconds since the epoch. */
-function lastTold({ metadata, lastTimestamp, eventTime, series }: Event): number {
+function lastSeen({ metadata, lastTimestamp, eventTime, series }: Event): number {
   const times = [metadata.creationTimestamp, lastTimestamp, eventTime, series?.lastObservedTime];
   return Math.max(...times.map((time) => (time ? parseTime(String(time)) || 0 : 0)));
 }

@@ -11,8 +11,17 @@ import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { inBatches } from '../in-batches.js';
 import { objectsView } from '../object-view.js';
-import { blocks, FOREGROUND, holds, isAsBefore, isConcerned, isTerminating, ORPHAN, policyOf } from './dependence.js';
-import { deleteAsSeen, type Dependent, dropFinalizer, dropOwners, unblockOwners } from './dependence-writes.js';
+import {
+  blocksOwnerDeletion,
+  FOREGROUND,
+  hasFinalizer,
+  isIrrelevantChange,
+  needsCollection,
+  isTerminating,
+  ORPHAN,
+  policyOf,
+} from './ownership.js';
+import { deleteIfUnchanged, type Dependent, dropFinalizer, dropOwners, unblockOwners } from './dependent-writes.js';
 import { OwnerStates } from './owner-states.js';
 
 /** All types except Events, which neither own nor are owned. */
@@ -60,7 +69,7 @@ export class GarbageCollector implements Controller {
     const view = await this.#context.views.of(objectsView(type));
     if (this.#views.get(type) === view) return;
     this.#views.set(type, view);
-    for (const [key, item] of view.all()) if (this.#needsLook(item)) this.#enqueue(type, key);
+    for (const [key, item] of view.all()) if (this.#needsCheck(item)) this.#enqueue(type, key);
     view.onChange(({ before, after }) => this.#changed(type, before, after));
   }
 
@@ -81,19 +90,19 @@ export class GarbageCollector implements Controller {
       this.#enqueueOwners(before);
     }
     if (!after) return;
-    if (before && isAsBefore(before, after)) return;
-    if (this.#needsLook(after)) this.#enqueue(type, after.key);
+    if (before && isIrrelevantChange(before, after)) return;
+    if (this.#needsCheck(after)) this.#enqueue(type, after.key);
     // An owner may have been waiting for this dependent.
     if (before) this.#enqueueOwners(before);
     // The object has entered foreground deletion, so its dependents must be deleted.
-    if (isTerminating(after) && !(before && isTerminating(before)) && holds(after, FOREGROUND)) {
+    if (isTerminating(after) && !(before && isTerminating(before)) && hasFinalizer(after, FOREGROUND)) {
       for (const { type: other, item } of this.#dependentsOf(after.uid)) this.#enqueue(other, item.key);
     }
   }
 
   /** Skips objects whose owners all exist. Deleting an owner enqueues its dependents again. */
-  #needsLook(item: OwnershipInfo): boolean {
-    return isConcerned(item) && (isTerminating(item) || !this.#states.areSeenSolid(item));
+  #needsCheck(item: OwnershipInfo): boolean {
+    return needsCollection(item) && (isTerminating(item) || !this.#states.areSeenSolid(item));
   }
 
   #enqueue(type: string, key: ObjectKey): void {
@@ -121,9 +130,9 @@ export class GarbageCollector implements Controller {
     if (!item) return done;
     const { ownerReferences: owners } = item;
     if (isTerminating(item)) {
-      if (holds(item, ORPHAN)) await this.#orphan({ type, item }, client);
-      else if (holds(item, FOREGROUND)) await this.#awaitDependents({ type, item }, client);
-    } else if (owners?.length) await this.#judge({ type, item }, owners, client);
+      if (hasFinalizer(item, ORPHAN)) await this.#orphan({ type, item }, client);
+      else if (hasFinalizer(item, FOREGROUND)) await this.#awaitDependents({ type, item }, client);
+    } else if (owners?.length) await this.#checkOwners({ type, item }, owners, client);
     return done;
   }
 
@@ -147,14 +156,14 @@ export class GarbageCollector implements Controller {
   async #awaitDependents(owner: Dependent, client: ResourceClient): Promise<void> {
     await this.#allFresh();
     const { uid } = owner.item;
-    const blocking = [...this.#dependentsOf(uid)].filter(({ item }) => blocks(item, uid));
+    const blocking = [...this.#dependentsOf(uid)].filter(({ item }) => blocksOwnerDeletion(item, uid));
     if (blocking.length === 0) await dropFinalizer(client, owner, FOREGROUND);
     else for (const { type, item } of blocking) if (!isTerminating(item)) this.#enqueue(type, item.key);
   }
 
   // Dependents.
 
-  async #judge(dependent: Dependent, owners: readonly OwnerReference[], client: ResourceClient): Promise<void> {
+  async #checkOwners(dependent: Dependent, owners: readonly OwnerReference[], client: ResourceClient): Promise<void> {
     const { type, item } = dependent;
     const states = await Promise.all(owners.map((owner) => this.#states.of(owner, item, client)));
     if (owners.some((owner) => !this.#states.addressOf(owner, item.namespace))) this.#noteUnclear(type, item.key);
@@ -163,8 +172,8 @@ export class GarbageCollector implements Controller {
     if (states.includes('solid')) return dropOwners(client, dependent, lost);
     const own = [...this.#dependentsOf(item.uid)];
     const isWaitedFor = states.includes('waiting') && own.length > 0;
-    if (isWaitedFor && isCircle(item, own)) await unblockOwners(client, dependent);
-    const isDone = await deleteAsSeen(client, dependent, isWaitedFor ? 'Foreground' : policyOf(item));
+    if (isWaitedFor && isCycle(item, own)) await unblockOwners(client, dependent);
+    const isDone = await deleteIfUnchanged(client, dependent, isWaitedFor ? 'Foreground' : policyOf(item));
     if (!isDone) this.#enqueue(type, item.key);
   }
 
@@ -177,6 +186,6 @@ export class GarbageCollector implements Controller {
  * Detects a possible ownership cycle: a dependent of the item is itself waiting in foreground deletion, and the item
  * blocks an owner. The two must not block each other.
  */
-const isCircle = ({ ownerReferences = [] }: OwnershipInfo, dependents: readonly Dependent[]): boolean =>
-  dependents.some(({ item }) => isTerminating(item) && holds(item, FOREGROUND)) &&
+const isCycle = ({ ownerReferences = [] }: OwnershipInfo, dependents: readonly Dependent[]): boolean =>
+  dependents.some(({ item }) => isTerminating(item) && hasFinalizer(item, FOREGROUND)) &&
   ownerReferences.some(({ blockOwnerDeletion }) => blockOwnerDeletion);

@@ -36,7 +36,7 @@ export class OwnerStates {
   readonly #gone = new Set<string>();
   /** Kinds whose definition was deleted, keyed by `group/Kind`. */
   readonly #ended = new Map<string, KindDefinition>();
-  readonly #asked = new Map<string, Promise<OwnerState>>();
+  readonly #pendingReads = new Map<string, Promise<OwnerState>>();
 
   constructor(
     private readonly kinds: KindCatalog,
@@ -83,15 +83,17 @@ export class OwnerStates {
     if (seen) return seen;
     const id = `${address.type}/${address.key}/${owner.uid}`;
     if (this.#gone.has(id)) return 'gone';
-    let asked = this.#asked.get(id);
+    let asked = this.#pendingReads.get(id);
     if (!asked) {
-      asked = this.#ask(address.type, address.key, owner.uid, id, client).finally(() => this.#asked.delete(id));
-      this.#asked.set(id, asked);
+      asked = this.#readOwner(address.type, address.key, owner.uid, id, client).finally(() =>
+        this.#pendingReads.delete(id),
+      );
+      this.#pendingReads.set(id, asked);
     }
     return asked;
   }
 
-  async #ask(type: string, key: ObjectKey, uid: string, id: string, client: ResourceClient): Promise<OwnerState> {
+  async #readOwner(type: string, key: ObjectKey, uid: string, id: string, client: ResourceClient): Promise<OwnerState> {
     const stored = await client.read(type, key);
     if (stored?.object.metadata.uid === uid) return stateOf(stored.object.metadata);
     if (this.#gone.size >= GONE_MAX) this.#gone.clear();

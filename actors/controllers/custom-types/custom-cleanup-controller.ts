@@ -43,11 +43,11 @@ export class CustomCleanupController implements Controller {
     const { uid, deletionTimestamp, finalizers } = definition?.metadata ?? {};
     if (!definition || !uid || !deletionTimestamp || !finalizers?.includes(customResourceCleanup)) return done;
     const conditions = definition.status?.conditions as readonly Condition[] | undefined;
-    if (conditionOf(conditions, 'Established')?.status !== 'True') await this.#tell(type, uid, NEVER, client);
+    if (conditionOf(conditions, 'Established')?.status !== 'True') await this.#writeCondition(type, uid, NEVER, client);
     else {
-      await this.#tell(type, uid, DELETING, client);
-      if (!(await this.#empty(type, uid, client))) return again(this.#waitMs(deletionTimestamp));
-      await this.#tell(type, uid, DELETED, client);
+      await this.#writeCondition(type, uid, DELETING, client);
+      if (!(await this.#deleteInstances(type, uid, client))) return again(this.#waitMs(deletionTimestamp));
+      await this.#writeCondition(type, uid, DELETED, client);
     }
     await unlessGone(client.update(definitionsView.type, type, uid, withoutFinalizer));
     this.#closed.delete(uid);
@@ -61,7 +61,7 @@ export class CustomCleanupController implements Controller {
   }
 
   /** Closes the type to new objects and deletes the existing ones. Returns true if none remain. */
-  async #empty(type: string, uid: string, client: ResourceClient): Promise<boolean> {
+  async #deleteInstances(type: string, uid: string, client: ResourceClient): Promise<boolean> {
     if (!this.#closed.has(uid)) await this.guards.close(type, `definition/${uid}`);
     this.#closed.add(uid);
     const view = await this.#context.views.of(objectsView(type));
@@ -74,7 +74,7 @@ export class CustomCleanupController implements Controller {
     return view.size === 0;
   }
 
-  async #tell(type: string, uid: string, condition: Condition, client: ResourceClient): Promise<void> {
+  async #writeCondition(type: string, uid: string, condition: Condition, client: ResourceClient): Promise<void> {
     const now = formatTime(this.#context.clock.now());
     await unlessGone(
       client.updateStatus<KubeObject>(definitionsView.type, type, uid, ({ status }) => {

@@ -11,7 +11,7 @@ import { formatTime } from '../../../schemas/meta/time.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View } from '../../../runtime/views/view.js';
-import { areAccepted, judgedNames } from './custom-names.js';
+import { areNamesAccepted, checkNameConflicts } from './custom-names.js';
 import { definitionsView } from './definition-view.js';
 import { unlessGone } from '../write-errors.js';
 
@@ -34,7 +34,7 @@ export class CustomNamesController implements Controller {
 
   #nameWaiting({ spec, metadata }: CustomResourceDefinition): void {
     for (const other of this.#definitions.by('group', spec.group))
-      if (other.metadata.name !== metadata.name && !areAccepted(other)) this.#context.enqueue(other.metadata.name);
+      if (other.metadata.name !== metadata.name && !areNamesAccepted(other)) this.#context.enqueue(other.metadata.name);
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
@@ -42,9 +42,9 @@ export class CustomNamesController implements Controller {
     if (!definition) return done;
     const conditions = definition.status?.conditions as readonly Condition[] | undefined;
     const isEstablished = conditionOf(conditions, 'Established')?.status === 'True';
-    if (areAccepted(definition) && isEstablished) return done;
+    if (areNamesAccepted(definition) && isEstablished) return done;
     const others = [...this.#definitions.by('group', definition.spec.group)].filter((one) => one !== definition);
-    const { acceptedNames, condition } = judgedNames(
+    const { acceptedNames, condition } = checkNameConflicts(
       definition,
       others.flatMap(({ status }) => (status?.acceptedNames ? [status.acceptedNames] : [])),
     );

@@ -12,7 +12,7 @@ export interface NamesVerdict {
 const nothing: DefinitionNames = { plural: '', kind: '' };
 
 /** `others` are the accepted names of the group's other definitions. A conflicting name keeps its previous value. */
-export function judgedNames(
+export function checkNameConflicts(
   { spec, status }: CustomResourceDefinition,
   others: readonly DefinitionNames[],
 ): NamesVerdict {
@@ -47,7 +47,7 @@ export function judgedNames(
 }
 
 /** Whether the requested names are already the accepted ones. */
-export function areAccepted({ spec, status }: CustomResourceDefinition): boolean {
+export function areNamesAccepted({ spec, status }: CustomResourceDefinition): boolean {
   return deepEqual(spec.names, status?.acceptedNames);
 }
 

@@ -79,7 +79,7 @@ export class DisruptionController implements Controller {
     const pods = this.#podsOf(budget);
     const disrupted = disruptedOf(budget, pods, nowMs);
     const status = await this.#statusOf(budget, pods, disrupted, nowMs, client);
-    for (const pod of disrupted.overdue) this.#tellOverdue(pod, budget);
+    for (const pod of disrupted.overdue) this.#reportOverdue(pod, budget);
     if (!deepEqual(status, budget.status)) await this.#write(budget, status, client);
     if (status.conditions?.some(({ reason }) => reason === SYNC_FAILED)) return again(FAILED_AGAIN_MS);
     return Number.isFinite(disrupted.nextMs) ? again(disrupted.nextMs - nowMs + 1) : done;
@@ -137,7 +137,7 @@ export class DisruptionController implements Controller {
     await client.replace(BUDGETS, { ...budget, status } as KubeObject, { target: 'status', preconditions });
   }
 
-  #tellOverdue({ namespace, name, uid }: PodItem, { metadata }: PodDisruptionBudget): void {
+  #reportOverdue({ namespace, name, uid }: PodItem, { metadata }: PodDisruptionBudget): void {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name, uid } };
     const message = `Pod was expected by PDB ${metadata.namespace}/${metadata.name} to be deleted but it wasn't`;
     this.#context.events.record(pod, 'Warning', 'NotDeleted', message);

@@ -2,7 +2,7 @@
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition } from '../../../schemas/meta/object.js';
 
-export interface Remains {
+export interface RemainingContent {
   /** Number of remaining objects per resource, such as `pods.` or `deployments.apps`. */
   readonly instances: ReadonlyMap<string, number>;
   /** Number of objects that each finalizer holds. */
@@ -28,7 +28,7 @@ const sorted = (counts: ReadonlyMap<string, number>, text: (name: string, count:
     .sort()
     .join(', ');
 
-function contentFailure({ failures, instances }: Remains): Condition {
+function contentFailure({ failures, instances }: RemainingContent): Condition {
   if (failures.length === 0) {
     const message = 'All content successfully deleted, may be waiting on finalization';
     return { type: 'NamespaceDeletionContentFailure', status: 'False', reason: 'ContentDeleted', message };
@@ -38,7 +38,7 @@ function contentFailure({ failures, instances }: Remains): Condition {
   return { type: 'NamespaceDeletionContentFailure', status: 'True', reason: 'ContentDeletionFailed', message };
 }
 
-function contentRemaining({ instances }: Remains): Condition {
+function contentRemaining({ instances }: RemainingContent): Condition {
   const type = 'NamespaceContentRemaining';
   if (instances.size === 0) {
     return { type, status: 'False', reason: 'ContentRemoved', message: 'All content successfully removed' };
@@ -47,7 +47,7 @@ function contentRemaining({ instances }: Remains): Condition {
   return { type, status: 'True', reason: 'SomeResourcesRemain', message: `Some resources are remaining: ${list}` };
 }
 
-function finalizersRemaining({ finalizers }: Remains): Condition {
+function finalizersRemaining({ finalizers }: RemainingContent): Condition {
   const type = 'NamespaceFinalizersRemaining';
   if (finalizers.size === 0) {
     const message = 'All content-preserving finalizers finished';
@@ -61,7 +61,7 @@ function finalizersRemaining({ finalizers }: Remains): Condition {
 /** Sets all five conditions. `now` is a wire-format timestamp. Returns the same array if nothing changed. */
 export function namespaceConditions(
   old: readonly Condition[] | undefined,
-  remains: Remains,
+  remains: RemainingContent,
   unavailable: readonly string[],
   now: string,
 ): readonly Condition[] {

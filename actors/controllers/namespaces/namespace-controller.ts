@@ -16,7 +16,7 @@ import type { NamespaceGuards } from '../../../runtime/reconcile/namespace-guard
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { inBatches } from '../in-batches.js';
-import { namespaceConditions, type Remains } from './namespace-conditions.js';
+import { namespaceConditions, type RemainingContent } from './namespace-conditions.js';
 import { namespacesView } from './namespace-view.js';
 import { objectsView } from '../object-view.js';
 import type { RemoteContent } from './remote-content.js';
@@ -75,15 +75,15 @@ export class NamespaceController implements Controller {
     await this.#definitions.fresh(); // New types may have been defined.
     const kinds = this.kinds.stored.filter(({ namespaced }) => namespaced);
     const isPod = ({ type }: KindDefinition) => type === 'pods';
-    let remains = await this.#empty(namespace, kinds.filter(isPod), client);
-    if (!(await this.#waitsForPods(key))) remains = await this.#empty(namespace, kinds, client);
+    let remains = await this.#deleteContent(namespace, kinds.filter(isPod), client);
+    if (!(await this.#waitsForPods(key))) remains = await this.#deleteContent(namespace, kinds, client);
     if (isEmpty(remains)) remains = await this.remote.empty(key);
     if (isEmpty(remains) && this.remote.unavailable.length === 0) {
       await this.#finalize(namespace, client);
-      await this.#forgetDoors();
+      await this.#forgetGuards();
       return done;
     }
-    await this.#tell(namespace, remains, client);
+    await this.#writeConditions(namespace, remains, client);
     return again(isEmpty(remains) ? AWAY_MS : LOOK_AGAIN_MS);
   }
 
@@ -101,7 +101,11 @@ export class NamespaceController implements Controller {
   }
 
   /** Closes the guards, lists at the latest revision and deletes. Returns what remains. */
-  async #empty(namespace: Namespace, kinds: readonly KindDefinition[], client: ResourceClient): Promise<Remains> {
+  async #deleteContent(
+    namespace: Namespace,
+    kinds: readonly KindDefinition[],
+    client: ResourceClient,
+  ): Promise<RemainingContent> {
     const { name, uid } = namespace.metadata;
     const instances = new Map<string, number>();
     const finalizers = new Map<string, number>();
@@ -142,7 +146,7 @@ export class NamespaceController implements Controller {
     return view;
   }
 
-  async #tell(namespace: Namespace, remains: Remains, client: ResourceClient): Promise<void> {
+  async #writeConditions(namespace: Namespace, remains: RemainingContent, client: ResourceClient): Promise<void> {
     const { name, uid } = namespace.metadata;
     const now = formatTime(this.#context.clock.now());
     await client.updateStatus<Namespace>('namespaces', name, uid, (object) => {
@@ -164,7 +168,7 @@ export class NamespaceController implements Controller {
    * Removes the guards of long-deleted namespaces, each time another one is finalized. Otherwise one guard would remain
    * per type for every namespace that ever existed.
    */
-  async #forgetDoors(): Promise<void> {
+  async #forgetGuards(): Promise<void> {
     const now = this.#context.clock.monotonic();
     for (const [uid, since] of this.#gone) {
       if (now - since < SHUT_MS) return;
@@ -175,7 +179,7 @@ export class NamespaceController implements Controller {
   }
 }
 
-const isEmpty = ({ instances, failures }: Remains): boolean => instances.size === 0 && failures.length === 0;
+const isEmpty = ({ instances, failures }: RemainingContent): boolean => instances.size === 0 && failures.length === 0;
 
 function remove(client: ResourceClient, type: string, { key, uid }: OwnershipInfo): Promise<boolean> {
   return unlessGone(client.delete(type, key, { preconditions: { uid }, propagationPolicy: 'Background' }));

@@ -5,7 +5,7 @@ import type { RemoteServers } from '../../../runtime/aggregation/remote-servers.
 import { controllerUser } from '../../../runtime/aggregation/remote-user.js';
 import { parseJson } from '../../../schemas/encoding/parse-json.js';
 import { messageOf } from '../write-errors.js';
-import type { Remains } from './namespace-conditions.js';
+import type { RemainingContent } from './namespace-conditions.js';
 
 const USER = controllerUser('namespace-controller');
 
@@ -39,7 +39,7 @@ export class RemoteContent {
   }
 
   /** Deletes the namespace's objects in all available APIs. Returns what remains. */
-  async empty(namespace: string): Promise<Remains> {
+  async empty(namespace: string): Promise<RemainingContent> {
     await this.apis.start();
     const instances = new Map<string, number>();
     const failures: string[] = [];
@@ -56,20 +56,20 @@ export class RemoteContent {
 
   async #emptied(api: RemoteApi, namespace: string): Promise<readonly (readonly [label: string, count: number])[]> {
     const base = `/apis/${api.apiVersion}`;
-    const { resources = [] } = await this.#ask<{ resources?: readonly Resource[] }>(api, base);
+    const { resources = [] } = await this.#request<{ resources?: readonly Resource[] }>(api, base);
     const left: (readonly [string, number])[] = [];
     for (const { name } of resources.filter(isKept)) {
       const path = `${base}/namespaces/${namespace}/${name}`;
-      const before = await this.#ask<{ items?: readonly unknown[] }>(api, path);
+      const before = await this.#request<{ items?: readonly unknown[] }>(api, path);
       if (!before.items?.length) continue;
-      await this.#ask(api, path, 'DELETE');
-      const { items = [] } = await this.#ask<{ items?: readonly unknown[] }>(api, path);
+      await this.#request(api, path, 'DELETE');
+      const { items = [] } = await this.#request<{ items?: readonly unknown[] }>(api, path);
       if (items.length > 0) left.push([`${name}.${api.group}`, items.length]);
     }
     return left;
   }
 
-  async #ask<T>(api: RemoteApi, path: string, method: 'GET' | 'DELETE' = 'GET'): Promise<T> {
+  async #request<T>(api: RemoteApi, path: string, method: 'GET' | 'DELETE' = 'GET'): Promise<T> {
     const { status, body } = await this.servers.ask(api, path, USER, method);
     if (status >= 300) throw new Error(`${method} ${path}: ${status} ${body.toString().slice(0, 200)}`);
     return parseJson(body).value as T;

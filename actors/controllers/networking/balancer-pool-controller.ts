@@ -102,9 +102,10 @@ export class BalancerPoolController implements Controller {
     const others = Array.from(this.#services.all(), ([, other]) => other).filter((other) => other.key !== key);
     const address = choosePoolAddress(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
-    const served = service.isOfGateway ? edgesAmong(nodes) : this.#withEnds(service);
+    const served = service.isOfGateway ? proxyNodesAmong(nodes) : this.#nodesWithEndpoints(service);
     const announcer = address === undefined ? undefined : chooseAnnouncer(service, nodes, served);
-    if (address === undefined) this.#say(service, 'Warning', 'SyncLoadBalancerFailed', whyNone(service));
+    if (address === undefined)
+      this.#recordEvent(service, 'Warning', 'SyncLoadBalancerFailed', noAddressMessage(service));
     if (address === service.address && announcer === service.announcer) return done;
     const now = formatTime(this.#context.clock.now());
     await this.#contention.assign(service, listOf(address), () =>
@@ -116,24 +117,24 @@ export class BalancerPoolController implements Controller {
     );
     await this.#services.fresh(); // The next Service must see this assignment.
     if (address !== undefined && address !== service.address)
-      this.#say(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
+      this.#recordEvent(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
     return done;
   }
 
   /** Stops announcing, or a node would answer for the address that the other controller assigns. */
   async #yield(service: PooledService, client: ResourceClient): Promise<void> {
-    this.#say(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
+    this.#recordEvent(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
     if (service.announcer === undefined) return;
     const unannounced = (stored: Service) => ({ ...stored.status, conditions: otherConditions(stored) });
     await unlessGone(client.updateStatus<Service>('services', service.key, service.uid, unannounced));
   }
 
   /** Returns the nodes that have endpoints of the Service, or undefined if any node may announce it. */
-  #withEnds({ key, isLocal }: PooledService): ReadonlySet<string> | undefined {
+  #nodesWithEndpoints({ key, isLocal }: PooledService): ReadonlySet<string> | undefined {
     return isLocal ? new Set([...this.#slices.by('service', key)].flatMap(({ nodes }) => nodes)) : undefined;
   }
 
-  #say({ key, uid }: PooledService, type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #recordEvent({ key, uid }: PooledService, type: 'Normal' | 'Warning', reason: string, message: string): void {
     const [namespace = '', name = ''] = key.split('/');
     const metadata = { namespace, name, uid };
     this.#context.events.record({ apiVersion: 'v1', kind: 'Service', metadata }, type, reason, message);
@@ -146,14 +147,14 @@ const listOf = (address: string | undefined): readonly string[] => (address === 
  * Returns the ingress proxy nodes that may announce a Gateway's address. A proxy with a problem on its node's own
  * address may still serve another address, so it is the last resort.
  */
-function edgesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {
+function proxyNodesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {
   const labelled = nodes.filter(({ hasEdgeLabel }) => hasEdgeLabel);
   const edges = labelled.length > 0 ? labelled : nodes;
   const well = edges.filter(({ state, hasEdgeProblem }) => state === 'ready' && !hasEdgeProblem);
   return new Set((well.length > 0 ? well : edges).map(({ name }) => name));
 }
 
-const whyNone = ({ wanted }: PooledService): string =>
+const noAddressMessage = ({ wanted }: PooledService): string =>
   `Error syncing load balancer: ${wanted ? `${wanted} is in use or not in` : 'there is no free address in'} --load-balancer-pool`;
 
 /** Returns undefined for a Service of another load balancer, recognized by its class or its address. */

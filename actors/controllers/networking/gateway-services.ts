@@ -35,7 +35,7 @@ export const ownedServicesView: ViewSpec<OwnedService> = {
  * Takes one step towards `wanted`; the resulting view change triggers the next. Rejects with AlreadyExists if an
  * unrelated Service has the name.
  */
-export async function keepService(
+export async function reconcileService(
   client: ResourceClient,
   services: View<OwnedService>,
   gateway: { readonly key: ObjectKey; readonly uid: string },

@@ -34,7 +34,7 @@ import { type IngressNode, servedAt } from '../../../networking/ingress/ingress-
 import type { ParsedSecret, RoutedService } from '../../../networking/ingress/ingress-sources.js';
 import { readCaBundle, type ParsedCaBundle } from '../../../networking/proxy/read-ca-bundle.js';
 import { StatusError } from '../../../schemas/errors.js';
-import { edgeGatewayClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
+import { builtInGatewayClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import {
   backendPolicyFeed,
   gatewayClassFeed,
@@ -50,13 +50,13 @@ import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { ConfigMap, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { PoolSpan } from '../../../schemas/addresses/balancer-pool.js';
-import { makeOnce } from '../class-made-once.js';
+import { createClassOnce } from '../built-in-class.js';
 import { unlessGone } from '../write-errors.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
-import { secretsView, servicesView } from './edge-views.js';
-import { keepService, type OwnedService, ownedServicesView } from './gateway-services.js';
+import { secretsView, servicesView } from './ingress-proxy-views.js';
+import { reconcileService, type OwnedService, ownedServicesView } from './gateway-services.js';
 import { GatewayWarnings } from './gateway-warnings.js';
-import { edgeNodesView } from './seen-ingresses.js';
+import { proxyNodesView } from './ingress-view.js';
 
 const CLASS_RECORD = 'cluster/gateway-class';
 /** Status codes that affect only one object: a policy may reject its status, or its type may have other fields. */
@@ -114,7 +114,7 @@ interface GatewayViews {
 }
 
 export class GatewayStatuses {
-  readonly #refusals: StatusError[] = [];
+  readonly #rejections: StatusError[] = [];
   readonly #warnings: GatewayWarnings;
 
   private constructor(
@@ -146,7 +146,7 @@ export class GatewayStatuses {
       services: await views.of(servicesView),
       owned: await views.of(ownedServicesView),
       secrets: await views.of(secretsView),
-      nodes: await views.of(edgeNodesView),
+      nodes: await views.of(proxyNodesView),
     };
     const ends = Object.values(opened)
       .flat()
@@ -164,7 +164,7 @@ export class GatewayStatuses {
 
   /** If a write is rejected, the others are still made, and the first rejection is thrown at the end. */
   async write(client: ResourceClient, pool: readonly PoolSpan[]): Promise<void> {
-    this.#refusals.length = 0;
+    this.#rejections.length = 0;
     this.#warnings.beginRound();
     await this.#makeClass(client);
     const { classes: own, gateways: all, routes: kinds, grants, labels, services, secrets, nodes } = this.views;
@@ -202,7 +202,7 @@ export class GatewayStatuses {
     // A Gateway that has moved to another class loses its Service.
     const wanted = new Map<ObjectKey, WantedService>(Array.from(all.all(), ([key, { object }]) => [key, { object }]));
     for (const [key, { object }] of own.all())
-      await this.#say(client, own.type, key, object, (status: GatewayStatus | undefined, saying) =>
+      await this.#writeStatus(client, own.type, key, object, (status: GatewayStatus | undefined, saying) =>
         classStatus(status, saying, object['spec']?.parametersRef),
       );
     for (const [key, { object, item }] of ours) {
@@ -216,11 +216,11 @@ export class GatewayStatuses {
         if (set?.gateway !== key) continue;
         const seenThere = listeners.filter(({ owner }) => owner === `ListenerSet/${name}`);
         if (isSetAccepted(set, seenThere)) accepted += 1;
-        await this.#say(client, type, name, one, (status: GatewayStatus | undefined, saying) =>
+        await this.#writeStatus(client, type, name, one, (status: GatewayStatus | undefined, saying) =>
           listenerSetStatus(set, seenThere, isOpen, status, saying),
         );
       }
-      await this.#say(client, all.type, key, object, (status: GatewayStatus | undefined, saying) =>
+      await this.#writeStatus(client, all.type, key, object, (status: GatewayStatus | undefined, saying) =>
         gatewayStatus(plan.gateways.get(key)!, listeners, addresses, accepted, status, saying),
       );
       this.#warnings.ofNodes(object, listeners, serving);
@@ -230,21 +230,21 @@ export class GatewayStatuses {
     }
     for (const { type, key, object, name } of routesOf) {
       const parents = plan.parents.get(name) ?? [];
-      await this.#say(client, type, key, object, (status: RouteStatus | undefined, saying) =>
+      await this.#writeStatus(client, type, key, object, (status: RouteStatus | undefined, saying) =>
         routeStatus(parents, status, saying),
       );
     }
     for (const { type, key, object } of policiesOf)
-      await this.#say(client, type, key, object, (status: StoredPolicyStatus | undefined, saying) =>
+      await this.#writeStatus(client, type, key, object, (status: StoredPolicyStatus | undefined, saying) =>
         policyStatus(plan.policies.get(key)!, status, saying),
       );
     // Services are written last, because webhooks and quotas may reject them.
-    for (const [key, one] of wanted) await this.#keepService(client, key, one);
-    const [refusal] = this.#refusals;
+    for (const [key, one] of wanted) await this.#reconcileService(client, key, one);
+    const [refusal] = this.#rejections;
     if (refusal) throw refusal;
   }
 
-  async #say<Status>(
+  async #writeStatus<Status>(
     client: ResourceClient,
     type: string,
     key: ObjectKey,
@@ -262,24 +262,26 @@ export class GatewayStatuses {
     );
     await unlessGone(told).catch((error: unknown) => {
       if (!(error instanceof StatusError && REFUSED.includes(error.code))) throw error;
-      this.#refusals.push(error);
+      this.#rejections.push(error);
     });
   }
 
-  async #keepService(client: ResourceClient, key: ObjectKey, { object, service }: WantedService): Promise<void> {
-    await keepService(client, this.views.owned, { key, uid: object.metadata.uid }, service).catch((error: unknown) => {
-      if (!(error instanceof StatusError)) throw error;
-      this.#warnings.warn(object, 'ServiceRefused', error.message);
-      this.#refusals.push(error);
-    });
+  async #reconcileService(client: ResourceClient, key: ObjectKey, { object, service }: WantedService): Promise<void> {
+    await reconcileService(client, this.views.owned, { key, uid: object.metadata.uid }, service).catch(
+      (error: unknown) => {
+        if (!(error instanceof StatusError)) throw error;
+        this.#warnings.warn(object, 'ServiceRefused', error.message);
+        this.#rejections.push(error);
+      },
+    );
   }
 
   async #makeClass(client: ResourceClient): Promise<void> {
     const { records } = this;
     if ((await readIngressProxySetting(records)) !== 'on') return;
     const isDefault = () => false;
-    await makeOnce(
-      { records, record: CLASS_RECORD, classes: this.views.classes, isDefault, classOf: edgeGatewayClass },
+    await createClassOnce(
+      { records, record: CLASS_RECORD, classes: this.views.classes, isDefault, classOf: builtInGatewayClass },
       client,
     );
   }

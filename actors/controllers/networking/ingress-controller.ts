@@ -16,14 +16,14 @@ import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { readIngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import { addressesAt, type IngressNode, isOwnStatus } from '../../../networking/ingress/ingress-status.js';
 import { servedClasses } from '../../../networking/ingress/served-classes.js';
-import { edgeClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
+import { builtInIngressClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import { type IngressClassItem, ingressClassFeed } from '../../../schemas/messages/ingress-feeds.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
-import { makeOnce } from '../class-made-once.js';
+import { createClassOnce } from '../built-in-class.js';
 import { unlessGone } from '../write-errors.js';
 import type { IngressWarnings } from './ingress-warnings.js';
-import { edgeNodesView, type SeenIngress, seenIngresses } from './seen-ingresses.js';
+import { proxyNodesView, type ObservedIngress, ingressesView } from './ingress-view.js';
 
 const classesView: ViewSpec<IngressClassItem> = ingressClassFeed;
 
@@ -41,7 +41,7 @@ export class IngressController implements Controller {
   readonly name = 'ingress-controller';
   readonly concurrency = 1;
   #context!: ControllerContext;
-  #ingresses!: View<SeenIngress>;
+  #ingresses!: View<ObservedIngress>;
   #classes!: View<IngressClassItem>;
   #nodes!: View<IngressNode>;
   #warnings: IngressWarnings | undefined;
@@ -51,9 +51,9 @@ export class IngressController implements Controller {
   async start(context: ControllerContext): Promise<void> {
     const { views } = context;
     this.#context = context;
-    this.#ingresses = await views.of(seenIngresses);
+    this.#ingresses = await views.of(ingressesView);
     this.#classes = await views.of(classesView);
-    this.#nodes = await views.of(edgeNodesView);
+    this.#nodes = await views.of(proxyNodesView);
     context.enqueue(CLASS);
     context.watch(this.#ingresses, (_, key) => [key]);
     for (const view of [this.#classes, this.#nodes] as const)
@@ -80,7 +80,7 @@ export class IngressController implements Controller {
     const addresses = isServed ? addressesAt(nodes, ingress.addresses) : [];
     if (deepEqual(addresses, ingress.addresses)) return done;
     await unlessGone(
-      client.updateStatus<Ingress>(seenIngresses.type, key, ingress.uid, () => ({
+      client.updateStatus<Ingress>(ingressesView.type, key, ingress.uid, () => ({
         loadBalancer: addresses.length > 0 ? { ingress: addresses } : {},
       })),
     );
@@ -91,7 +91,10 @@ export class IngressController implements Controller {
     const { records } = this;
     if ((await readIngressProxySetting(records)) !== 'on') return again(LOOK_AGAIN_MS);
     const isDefault = ({ defaultSince }: IngressClassItem) => defaultSince !== undefined;
-    await makeOnce({ records, record: CLASS_RECORD, classes: this.#classes, isDefault, classOf: edgeClass }, client);
+    await createClassOnce(
+      { records, record: CLASS_RECORD, classes: this.#classes, isDefault, classOf: builtInIngressClass },
+      client,
+    );
     return done;
   }
 

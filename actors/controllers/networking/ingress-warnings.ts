@@ -9,12 +9,12 @@ import { planIngresses } from '../../../networking/ingress/ingress-plan.js';
 import type { ParsedSecret, RoutedService } from '../../../networking/ingress/ingress-sources.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
-import { secretsView, servicesView } from './edge-views.js';
-import type { SeenIngress } from './seen-ingresses.js';
+import { secretsView, servicesView } from './ingress-proxy-views.js';
+import type { ObservedIngress } from './ingress-view.js';
 
 export class IngressWarnings {
   /** The messages already recorded for each Ingress. */
-  #told = new Map<ObjectKey, ReadonlySet<string>>();
+  #recorded = new Map<ObjectKey, ReadonlySet<string>>();
 
   private constructor(
     private readonly events: ControllerContext['events'],
@@ -38,7 +38,7 @@ export class IngressWarnings {
     for (const end of this.ends) end();
   }
 
-  tell(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>): void {
+  tell(ingresses: View<ObservedIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>): void {
     const { notes } = planIngresses({
       ingresses: Array.from(ingresses.all(), ([key, { item }]) => [key, item] as const),
       classes,
@@ -47,12 +47,12 @@ export class IngressWarnings {
       ports: { http: 80, https: 443 },
     });
     const all = [...notes, ...unserved(ingresses, classes, nodes)];
-    const before = this.#told;
-    this.#told = new Map();
+    const before = this.#recorded;
+    this.#recorded = new Map();
     for (const { key, reason, message } of all) {
       const seen = ingresses.get(key);
       if (seen && !before.get(key)?.has(message)) this.#record(key, seen.uid, reason, message);
-      this.#told.set(key, new Set([...(this.#told.get(key) ?? []), message]));
+      this.#recorded.set(key, new Set([...(this.#recorded.get(key) ?? []), message]));
     }
   }
 
@@ -64,7 +64,7 @@ export class IngressWarnings {
 }
 
 /** If no node serves Ingresses, returns a warning with the nodes' problems for each Ingress. */
-function unserved(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>) {
+function unserved(ingresses: View<ObservedIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>) {
   const all = Array.from(nodes.all(), ([, node]) => node);
   const problems = all.flatMap(({ name, problem }) => (problem ? [`node ${name}: ${problem}`] : []));
   if (problems.length === 0 || all.some(({ serves }) => serves.length > 0)) return [];

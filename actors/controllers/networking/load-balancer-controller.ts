@@ -95,7 +95,7 @@ export class LoadBalancerController implements Controller {
     }
     const yieldMs = this.#contention.observe(service, service.addresses);
     if (yieldMs > 0) {
-      this.#say(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
+      this.#recordEvent(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
       return again(yieldMs);
     }
     const { addresses, obstacles } = this.#plan(service, service.isLocal ? await this.#servedBy(key) : undefined);
@@ -103,7 +103,8 @@ export class LoadBalancerController implements Controller {
     if (deepEqual(addresses, service.addresses)) return done;
     await this.#contention.assign(service, addresses, () => writeAddresses(client, service, addresses));
     await this.#services.fresh(); // The next Service must see which ports this one has.
-    if (service.addresses.length === 0) this.#say(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
+    if (service.addresses.length === 0)
+      this.#recordEvent(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
     return done;
   }
 
@@ -137,10 +138,10 @@ export class LoadBalancerController implements Controller {
     const [where, reason] = isServed
       ? ['not served on all nodes', 'PortsInUse']
       : ['Error syncing load balancer', 'SyncLoadBalancerFailed'];
-    this.#say(service, 'Warning', reason, `${where}: ${hurdles.slice(0, 5).join('; ')}`);
+    this.#recordEvent(service, 'Warning', reason, `${where}: ${hurdles.slice(0, 5).join('; ')}`);
   }
 
-  #say({ key, uid }: BalancedService, type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #recordEvent({ key, uid }: BalancedService, type: 'Normal' | 'Warning', reason: string, message: string): void {
     const [namespace = '', name = ''] = key.split('/');
     const metadata = { namespace, name, uid };
     this.#context.events.record({ apiVersion: 'v1', kind: 'Service', metadata }, type, reason, message);

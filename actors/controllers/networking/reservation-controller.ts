@@ -5,13 +5,13 @@
  */
 import {
   ADDRESS_TYPE,
-  type Holding,
-  holdingsOf,
-  isForGood,
+  type AllocatedItem,
+  allocatedItemsOf,
+  isPermanentReservation,
   isReservation,
   NODE_PORT_TYPE,
   reservationOf,
-} from '../../../schemas/kinds/networking/service-holdings.js';
+} from '../../../schemas/kinds/networking/service-allocations.js';
 import { keyOf, type ObjectKey, type Service, splitKey } from '../../../schemas/meta/object.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
@@ -42,15 +42,19 @@ interface Reserved {
   readonly owner: ObjectKey;
 }
 
-const idOf = ({ type, name }: Holding): string => `${type}/${name}`;
+const idOf = ({ type, name }: AllocatedItem): string => `${type}/${name}`;
 
 const holdersView: ViewSpec<Holder> = {
   type: 'services',
-  project: (object, key) => ({ key, uid: object.metadata.uid, holdings: holdingsOf(object as Service).map(idOf) }),
+  project: (object, key) => ({
+    key,
+    uid: object.metadata.uid,
+    holdings: allocatedItemsOf(object as Service).map(idOf),
+  }),
   indexes: { holding: ({ holdings }) => holdings },
 };
 
-const reservedView = (type: Holding['type']): ViewSpec<Reserved> => ({
+const reservedView = (type: AllocatedItem['type']): ViewSpec<Reserved> => ({
   type,
   project({ metadata, spec }) {
     const { namespace, name = '' } = (spec?.parentRef ?? {}) as { namespace?: string; name?: string };
@@ -82,14 +86,14 @@ export class ReservationController implements Controller {
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
-    const [type, name] = key.split('/') as [Holding['type'], string];
+    const [type, name] = key.split('/') as [AllocatedItem['type'], string];
     const holding = { type, name };
     const reserved = this.#reserved.get(type)!.get(name);
     const holders = [...this.#holders.by('holding', key)];
     const isUsed = reserved && holders.some((holder) => holder.key === reserved.owner);
     if (isUsed || (!reserved && holders.length === 0)) {
       this.#since.delete(key);
-      for (const holder of holders) if (holder.key !== reserved?.owner) this.#tellOfConflict(holder, holding);
+      for (const holder of holders) if (holder.key !== reserved?.owner) this.#reportConflict(holder, holding);
       return done;
     }
     const waitMs = this.#waitMs(key, reserved ? UNUSED_MS : MISSING_MS);
@@ -111,27 +115,29 @@ export class ReservationController implements Controller {
    * Releases an unused reservation. It first closes the guard, so that no write that relies on the reservation can
    * still commit. It then reads the Service from the store, because the view may be stale.
    */
-  async #free(holding: Holding, { uid, owner }: Reserved, client: ResourceClient): Promise<void> {
+  async #free(holding: AllocatedItem, { uid, owner }: Reserved, client: ResourceClient): Promise<void> {
     const { namespace, name } = splitKey(owner);
-    if (isForGood(holding, { namespace, name })) return;
+    if (isPermanentReservation(holding, { namespace, name })) return;
     await this.guards.close('services', `reservation/${uid}`);
     if (await this.#isHeld(holding, owner, client)) return;
     await unlessGone(client.delete(holding.type, holding.name, { preconditions: { uid } }));
   }
 
-  async #reserve(holding: Holding, { key }: Holder, client: ResourceClient): Promise<void> {
+  async #reserve(holding: AllocatedItem, { key }: Holder, client: ResourceClient): Promise<void> {
     if (!(await this.#isHeld(holding, key, client))) return;
     const { namespace, name } = splitKey(key);
     await unlessGone(client.create(holding.type, reservationOf(holding, { namespace, name })));
   }
 
-  async #isHeld(holding: Holding, owner: ObjectKey, client: ResourceClient): Promise<boolean> {
+  async #isHeld(holding: AllocatedItem, owner: ObjectKey, client: ResourceClient): Promise<boolean> {
     const stored = await client.read('services', owner);
-    return stored !== undefined && holdingsOf(stored.object as Service).some((held) => idOf(held) === idOf(holding));
+    return (
+      stored !== undefined && allocatedItemsOf(stored.object as Service).some((held) => idOf(held) === idOf(holding))
+    );
   }
 
   /** Reports a double allocation, which can happen only if the store lost acknowledged writes. */
-  #tellOfConflict({ key, uid }: Holder, { type, name: what }: Holding): void {
+  #reportConflict({ key, uid }: Holder, { type, name: what }: AllocatedItem): void {
     const isAddress = type === ADDRESS_TYPE;
     const { namespace, name } = splitKey(key);
     const service = { apiVersion: 'v1', kind: 'Service', metadata: { namespace, name, uid } };

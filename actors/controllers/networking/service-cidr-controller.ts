@@ -1,5 +1,5 @@
 /** Maintains the Ready condition of ServiceCIDRs, and blocks a deletion that would leave an address without a range. */
-import { isReservation, ADDRESS_TYPE } from '../../../schemas/kinds/networking/service-holdings.js';
+import { isReservation, ADDRESS_TYPE } from '../../../schemas/kinds/networking/service-allocations.js';
 import type { ServiceCidr } from '../../../schemas/kinds/networking/service-cidr.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import { containsIp, type IpAddress, type IpRange, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
@@ -56,7 +56,7 @@ export class ServiceCidrController implements Controller {
     const { uid, deletionTimestamp, finalizers = [] } = cidr.metadata;
     if (!deletionTimestamp) {
       if (!finalizers.includes(FINALIZER)) await this.#setFinalizers(cidr, [...finalizers, FINALIZER], client);
-      await this.#tell(
+      await this.#writeCondition(
         key,
         uid,
         { type: 'Ready', status: 'True', message: 'Kubernetes Service CIDR is ready' },
@@ -67,7 +67,7 @@ export class ServiceCidrController implements Controller {
     if (this.#isNeeded(cidr)) {
       const message =
         'There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR';
-      await this.#tell(key, uid, { type: 'Ready', status: 'False', reason: 'Terminating', message }, client);
+      await this.#writeCondition(key, uid, { type: 'Ready', status: 'False', reason: 'Terminating', message }, client);
       return done;
     }
     const waitMs = parseTime(deletionTimestamp) + GRACE_MS - this.#context.clock.now();
@@ -94,7 +94,7 @@ export class ServiceCidrController implements Controller {
     });
   }
 
-  async #tell(key: ObjectKey, uid: string, condition: Condition, client: ResourceClient): Promise<void> {
+  async #writeCondition(key: ObjectKey, uid: string, condition: Condition, client: ResourceClient): Promise<void> {
     const now = formatTime(this.#context.clock.now());
     await client.updateStatus<ServiceCidr>(TYPE, key, uid, ({ status }) => {
       const before = status?.conditions as unknown as readonly Condition[] | undefined;

@@ -28,7 +28,7 @@ const OURS = new Set([...NO_SCHEDULE.map(([, , key]) => key), UNSCHEDULABLE]);
  * Returns the silent nodes to act on: none if most of all nodes are silent, and none from a zone of at least
  * `ZONE_NODES_MIN` nodes of which most are silent.
  */
-export function believablySilent(nodes: readonly NodeItem[], silent: ReadonlySet<string>): ReadonlySet<string> {
+export function confirmedSilentNodes(nodes: readonly NodeItem[], silent: ReadonlySet<string>): ReadonlySet<string> {
   const isMassive = (some: readonly NodeItem[]) =>
     some.filter(({ name }) => silent.has(name)).length > SILENT_SHARE_MAX * some.length;
   if (isMassive(nodes)) return new Set();

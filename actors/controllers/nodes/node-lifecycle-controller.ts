@@ -18,11 +18,11 @@ import type { NodeHeartbeats } from '../../../runtime/reconcile/node-heartbeats.
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { inBatches } from '../in-batches.js';
-import { believablySilent, silentConditions, taintsFor } from './node-health.js';
+import { confirmedSilentNodes, silentConditions, taintsFor } from './node-health.js';
 import { type NodeItem, nodesView } from '../node-view.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
-import type { Silence } from './silence.js';
+import type { SilentNodes } from './silent-nodes.js';
 
 /** Cannot collide with a node's name, which is a DNS name. */
 const MONITOR = '*';
@@ -47,18 +47,18 @@ export class NodeLifecycleController implements Controller {
   #context!: ControllerContext;
   #nodes!: View<NodeItem>;
   #pods!: View<PodItem>;
-  #inTouchSinceMs = 0;
-  #lookedMs = 0;
+  #connectedSinceMs = 0;
+  #checkedMs = 0;
 
   constructor(
     private readonly heartbeats: NodeHeartbeats,
-    private readonly silence: Silence,
+    private readonly silence: SilentNodes,
     private readonly graceMs = GRACE_MS,
   ) {}
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
-    this.#inTouchSinceMs = this.#lookedMs = context.clock.monotonic();
+    this.#connectedSinceMs = this.#checkedMs = context.clock.monotonic();
     [this.#nodes, this.#pods] = await Promise.all([context.views.of(nodesView), context.views.of(podsView)]);
     context.watch(this.#nodes, (_, key) => [key]);
     context.enqueue(MONITOR);
@@ -67,7 +67,7 @@ export class NodeLifecycleController implements Controller {
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     if (key === MONITOR) return this.#monitor();
     const node = this.#nodes.get(key);
-    if (node) await this.#mend(node, client);
+    if (node) await this.#syncNode(node, client);
     else this.#forget(key);
     return done;
   }
@@ -84,23 +84,23 @@ export class NodeLifecycleController implements Controller {
   async #monitor(): Promise<Outcome> {
     const now = this.#context.clock.monotonic();
     // This process was suspended, so it could not have received heartbeats.
-    if (now - this.#lookedMs > 2 * PERIOD_MS) this.#inTouchSinceMs = now;
+    if (now - this.#checkedMs > 2 * PERIOD_MS) this.#connectedSinceMs = now;
     const quiet = this.#quietNodes();
     const confirmed: ReadonlySet<string> = quiet.length > 0 ? await this.heartbeats.stillSilent(quiet) : new Set();
-    this.#lookedMs = this.#context.clock.monotonic();
+    this.#checkedMs = this.#context.clock.monotonic();
     const silent = new Set(this.#quietNodes().filter((name) => confirmed.has(name)));
     const nodes = [...this.#nodes.all()].map(([, node]) => node);
-    const changed = this.silence.set(silent, believablySilent(nodes, silent));
+    const changed = this.silence.set(silent, confirmedSilentNodes(nodes, silent));
     for (const name of changed) this.#context.enqueue(name);
-    return again(this.#untilNextLookMs());
+    return again(this.#untilNextCheckMs());
   }
 
   /** Checks earlier if a node's grace period ends sooner, because its pods receive traffic until then. */
-  #untilNextLookMs(): number {
+  #untilNextCheckMs(): number {
     const now = this.#context.clock.monotonic();
     let nextMs = PERIOD_MS;
     for (const [, { name }] of this.#nodes.all()) {
-      const leftMs = this.graceMs - (now - this.#heardMs(name, now));
+      const leftMs = this.graceMs - (now - this.#lastHeartbeatMs(name, now));
       if (leftMs >= 0) nextMs = Math.min(nextMs, leftMs + 1);
     }
     return Math.max(nextMs, PERIOD_MIN_MS);
@@ -112,18 +112,18 @@ export class NodeLifecycleController implements Controller {
   }
 
   #isQuiet(name: string, now: number): boolean {
-    return now - this.#heardMs(name, now) > this.graceMs;
+    return now - this.#lastHeartbeatMs(name, now) > this.graceMs;
   }
 
-  #heardMs(name: string, now: number): number {
+  #lastHeartbeatMs(name: string, now: number): number {
     let known = this.#known.get(name);
     if (known === undefined) this.#known.set(name, (known = now));
     // Ignore heartbeats from an earlier node with the same name.
     const heard = Math.max(this.heartbeats.lastSeen(name) ?? known, known);
-    return Math.max(heard, this.#inTouchSinceMs, this.heartbeats.inTouchSinceMs);
+    return Math.max(heard, this.#connectedSinceMs, this.heartbeats.inTouchSinceMs);
   }
 
-  async #mend({ name, uid, conditions }: NodeItem, client: ResourceClient): Promise<void> {
+  async #syncNode({ name, uid, conditions }: NodeItem, client: ResourceClient): Promise<void> {
     const now = formatTime(this.#context.clock.now());
     // The node has reported to another host since. Its heartbeats arrive here slightly later than its conditions.
     if (conditions['Ready'] !== 'Unknown' && this.#noted.delete(name))
@@ -155,11 +155,11 @@ export class NodeLifecycleController implements Controller {
     if (!wasReady) return;
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name, uid } };
     this.#context.events.record(node, 'Normal', REASON, `Node ${name} status is now: NodeNotReady`);
-    await this.#unready(name, now, client);
+    await this.#markPodsNotReady(name, now, client);
   }
 
   /** Marks the pods of a silent node as not ready. */
-  async #unready(node: string, now: string, client: ResourceClient): Promise<void> {
+  async #markPodsNotReady(node: string, now: string, client: ResourceClient): Promise<void> {
     const ready = [...this.#pods.by('node', node)].filter((pod) => pod.ready && !isFinished(pod));
     await inBatches(ready, async ({ key, uid, namespace, name }) => {
       const change = (pod: Pod): Pod['status'] | undefined => {

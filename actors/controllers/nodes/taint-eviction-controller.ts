@@ -14,12 +14,12 @@ import { inBatches } from '../in-batches.js';
 import { type NodeItem, nodesView } from '../node-view.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
-import type { Silence } from './silence.js';
-import { type DatedTaint, evictionTime, executing, isExecuting } from './toleration-time.js';
+import type { SilentNodes } from './silent-nodes.js';
+import { type DatedTaint, evictionTime, noExecuteTaints, isNoExecute } from './toleration-time.js';
 
 const LOOK_AGAIN_MS = 5_000;
 
-const isTainted = (node: NodeItem | undefined): boolean => node?.taints.some(isExecuting) === true;
+const isTainted = (node: NodeItem | undefined): boolean => node?.taints.some(isNoExecute) === true;
 
 export class TaintEvictionController implements Controller {
   readonly name = 'taint-eviction-controller';
@@ -33,7 +33,7 @@ export class TaintEvictionController implements Controller {
   #nodes!: View<NodeItem>;
   #pods!: View<PodItem>;
 
-  constructor(private readonly silence: Silence) {}
+  constructor(private readonly silence: SilentNodes) {}
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
@@ -59,19 +59,19 @@ export class TaintEvictionController implements Controller {
         soonest = Math.min(soonest, when);
       }
     }
-    this.#noteReprieves(key, later, due);
+    this.#reportCancellations(key, later, due);
     await inBatches(due, (pod) => this.#evict(pod, client));
     return Number.isFinite(soonest) ? again(soonest - nowMs) : done;
   }
 
   #taintsOf(node: string, nowMs: number): readonly DatedTaint[] {
-    const taints = executing(this.#nodes.get(node)?.taints ?? [], this.#taints.get(node) ?? [], nowMs);
+    const taints = noExecuteTaints(this.#nodes.get(node)?.taints ?? [], this.#taints.get(node) ?? [], nowMs);
     if (taints.length > 0) this.#taints.set(node, taints);
     else this.#taints.delete(node);
     return taints;
   }
 
-  #noteReprieves(node: string, later: ReadonlyMap<string, PodItem>, due: readonly PodItem[]): void {
+  #reportCancellations(node: string, later: ReadonlyMap<string, PodItem>, due: readonly PodItem[]): void {
     const going = new Set(due.map(({ uid }) => uid));
     for (const [uid, pod] of this.#condemned.get(node) ?? []) {
       const now = this.#pods.get(pod.key);

@@ -4,7 +4,7 @@ import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { tolerates } from '../../../schemas/meta/tolerations.js';
 import type { PodItem } from '../pod-view.js';
 
-export const isExecuting = ({ effect }: Taint): boolean => effect === 'NoExecute';
+export const isNoExecute = ({ effect }: Taint): boolean => effect === 'NoExecute';
 
 export type DatedTaint = Taint & { readonly timeAdded: string };
 
@@ -12,8 +12,8 @@ export type DatedTaint = Taint & { readonly timeAdded: string };
  * Returns the NoExecute taints. One without `timeAdded`, as kubectl creates them, is dated from when it was first
  * observed. `known` is the result of the previous call.
  */
-export function executing(taints: readonly Taint[], known: readonly DatedTaint[], nowMs: number): DatedTaint[] {
-  return taints.filter(isExecuting).map((taint) => {
+export function noExecuteTaints(taints: readonly Taint[], known: readonly DatedTaint[], nowMs: number): DatedTaint[] {
+  return taints.filter(isNoExecute).map((taint) => {
     const before = known.find(({ key, value }) => key === taint.key && value === taint.value);
     return { ...taint, timeAdded: taint.timeAdded ?? before?.timeAdded ?? formatTime(nowMs) };
   });

@@ -1,6 +1,6 @@
 /** Views of each object's quota usage, indexed by `namespace`. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
-import { counted, measuredTypes, usageOf } from '../../../schemas/kinds/quota/object-usage.js';
+import { countOnlyUsage, measuredTypes, usageOf } from '../../../schemas/kinds/quota/object-usage.js';
 import type { Usage } from '../../../schemas/kinds/quota/usage.js';
 
 const indexes: ViewSpec<Usage>['indexes'] = { namespace: ({ namespace }) => [namespace] };
@@ -15,6 +15,6 @@ export const usageView = (type: string): ViewSpec<Usage> => measured.get(type) ?
 
 /** Counts objects without parsing them. */
 function countView(type: string): ViewSpec<Usage> {
-  const usageOfOne = counted(type);
+  const usageOfOne = countOnlyUsage(type);
   return { type, project: ({ metadata }) => usageOfOne(metadata), ofTies: usageOfOne, indexes };
 }

@@ -10,24 +10,24 @@ export interface AttachmentState {
 
 export class AttachmentEvents {
   /** The waiting pods that already have an event, by volume, so that each gets only one. */
-  readonly #told = new Map<string, ReadonlySet<string>>();
+  readonly #recorded = new Map<string, ReadonlySet<string>>();
 
   constructor(private readonly events: Pick<ControllerEvents, 'record'>) {}
 
   /** `users` are the pods that use the volume on the attachment's node. */
   changed(volume: string, before: AttachmentState, after: AttachmentState, users: readonly ClaimUser[]): void {
     if (after.isAttached && !before.isAttached)
-      this.#tell(users, 'Normal', 'SuccessfulAttachVolume', `AttachVolume.Attach succeeded for volume "${volume}"`);
+      this.#record(users, 'Normal', 'SuccessfulAttachVolume', `AttachVolume.Attach succeeded for volume "${volume}"`);
     if (after.error && after.error !== before.error)
       this.#warn(users, `AttachVolume.Attach failed for volume "${volume}" : ${after.error}`);
   }
 
   /** `holders` are the pods on the node that has the volume. They are all in the claim's namespace. */
   waiting(volume: string, waiting: readonly ClaimUser[], holders: readonly ClaimUser[]): void {
-    const told = this.#told.get(volume);
-    this.#told.delete(volume);
+    const told = this.#recorded.get(volume);
+    this.#recorded.delete(volume);
     if (waiting.length === 0) return;
-    this.#told.set(volume, new Set(waiting.map(({ pod }) => pod.uid)));
+    this.#recorded.set(volume, new Set(waiting.map(({ pod }) => pod.uid)));
     const names = holders.map(({ pod }) => pod.name).join(', ');
     const why = names
       ? `Volume is already used by pod(s) ${names}`
@@ -37,10 +37,10 @@ export class AttachmentEvents {
   }
 
   #warn(users: readonly ClaimUser[], message: string): void {
-    this.#tell(users, 'Warning', 'FailedAttachVolume', message);
+    this.#record(users, 'Warning', 'FailedAttachVolume', message);
   }
 
-  #tell(users: readonly ClaimUser[], type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #record(users: readonly ClaimUser[], type: 'Normal' | 'Warning', reason: string, message: string): void {
     for (const { pod } of users)
       this.events.record({ apiVersion: 'v1', kind: 'Pod', metadata: pod }, type, reason, message);
   }

@@ -4,9 +4,9 @@ import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.j
 import { keyOfObject, type PersistentVolume, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { again, done, type Outcome } from '../../../runtime/reconcile/controller.js';
-import { ClaimProvisioning, type TellOfClaim } from './claim-provisioning.js';
-import { boundClaim, boundStatus, heldVolume, isCompleted } from './volume-bonds.js';
-import { isHeldFor, isMatch, nearest, whyUnable, whyUnlike } from './volume-match.js';
+import { ClaimProvisioning, type RecordClaimEvent } from './claim-provisioning.js';
+import { boundClaim, boundStatus, withClaimRef, isCompleted } from './volume-binding.js';
+import { isHeldFor, isMatch, bestMatch, checkVolumeSatisfiesClaim, checkVolumeMatchesClaim } from './volume-match.js';
 import { CLAIMS, type StorageViews, VOLUMES } from './volume-views.js';
 
 const NO_VOLUME_NAME = 'Bound claim has lost reference to PersistentVolume. Data on the volume is lost!';
@@ -26,7 +26,7 @@ export class ClaimBinding {
 
   constructor(
     private readonly views: StorageViews,
-    private readonly tell: TellOfClaim,
+    private readonly tell: RecordClaimEvent,
   ) {
     this.#provisioning = new ClaimProvisioning(views, tell);
   }
@@ -74,7 +74,7 @@ export class ClaimBinding {
     if (volume.spec.claimRef && !isHeld) {
       return this.tell(claim, 'Warning', 'FailedBinding', `volume ${name} already bound to a different claim.`);
     }
-    const why = isHeld ? undefined : whyUnlike(volume, claim);
+    const why = isHeld ? undefined : checkVolumeMatchesClaim(volume, claim);
     if (why) return this.tell(claim, 'Warning', 'VolumeMismatch', `Cannot bind to requested volume ${name}: ${why}`);
     await this.#bind(claim, volume, client);
   }
@@ -82,11 +82,11 @@ export class ClaimBinding {
   async #bindAny(claim: PersistentVolumeClaim, client: ResourceClient): Promise<Outcome> {
     const { volumes } = this.views;
     const held = [...volumes.by('claim', keyOfObject(claim))].filter((volume) => isHeldFor(volume, claim));
-    let volume = held.find((each) => !whyUnable(each, claim));
+    let volume = held.find((each) => !checkVolumeSatisfiesClaim(each, claim));
     const storageClass = await this.#provisioning.classOf(claim, client);
     if (!volume && !waitsForConsumer(storageClass)) {
       const matching = [...volumes.by('free', storageClassOf(claim))].filter((each) => isMatch(each, claim));
-      volume = nearest(matching.filter(({ metadata }) => !this.#taken.has(metadata.name)));
+      volume = bestMatch(matching.filter(({ metadata }) => !this.#taken.has(metadata.name)));
       if (!volume && matching.length > 0) return again(TAKEN_MS);
     }
     if (volume) await this.#bind(claim, volume, client);
@@ -100,7 +100,7 @@ export class ClaimBinding {
     const [key, claimUid] = [keyOfObject(claim), claim.metadata.uid];
     this.#taken.add(name);
     try {
-      await client.update<PersistentVolume>(VOLUMES, name, uid, (stored) => heldVolume(stored, claim));
+      await client.update<PersistentVolume>(VOLUMES, name, uid, (stored) => withClaimRef(stored, claim));
       await client.updateStatus<PersistentVolume>(VOLUMES, name, uid, ({ status }) =>
         status?.phase === 'Bound' ? undefined : { phase: 'Bound' },
       );

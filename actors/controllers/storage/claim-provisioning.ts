@@ -1,11 +1,11 @@
 /** Handles a claim that no volume matches, by requesting a volume from the provisioner of its class. */
 import { namesClass, storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
-import { FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
+import { DIRECTORY_PROVISIONER } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { defaultClassOf, waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { PROVISIONER, SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { keyOfObject, type PersistentVolumeClaim, type StorageClass } from '../../../schemas/meta/object.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
-import { annotated } from './volume-bonds.js';
+import { withAnnotations } from './volume-binding.js';
 import { CLAIMS, CLASSES, type StorageViews } from './volume-views.js';
 
 /** The annotations that provisioners watch: the current name and the deprecated one. */
@@ -20,7 +20,7 @@ const waitingFor = (provisioner: string) =>
   `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`;
 
 /** Records an event. */
-export type TellOfClaim = (
+export type RecordClaimEvent = (
   claim: PersistentVolumeClaim,
   type: 'Normal' | 'Warning',
   reason: string,
@@ -30,7 +30,7 @@ export type TellOfClaim = (
 export class ClaimProvisioning {
   constructor(
     private readonly views: StorageViews,
-    private readonly tell: TellOfClaim,
+    private readonly tell: RecordClaimEvent,
   ) {}
 
   /** Falls back to the store if the view lacks the class, because the class may require waiting for the scheduler. */
@@ -46,7 +46,7 @@ export class ClaimProvisioning {
     client: ResourceClient,
   ): Promise<void> {
     const name = storageClassOf(claim);
-    if (name === '') return this.#giveClass(claim, client);
+    if (name === '') return this.#assignDefaultClass(claim, client);
     if (waitsForConsumer(storageClass) && !claim.metadata.annotations?.[SELECTED_NODE]) {
       return this.tell(claim, 'Normal', 'WaitForFirstConsumer', NO_CONSUMER);
     }
@@ -59,7 +59,7 @@ export class ClaimProvisioning {
   }
 
   /** Assigns the default class, which may have been created after the claim. */
-  async #giveClass(claim: PersistentVolumeClaim, client: ResourceClient): Promise<void> {
+  async #assignDefaultClass(claim: PersistentVolumeClaim, client: ResourceClient): Promise<void> {
     const classes = Array.from(this.views.classes.all(), ([, storageClass]) => storageClass);
     const storageClass = namesClass(claim) ? undefined : defaultClassOf(classes);
     if (!storageClass) return this.tell(claim, 'Normal', 'FailedBinding', NO_CLASS);
@@ -71,8 +71,8 @@ export class ClaimProvisioning {
 
   async #callProvisioner(claim: PersistentVolumeClaim, provisioner: string, client: ResourceClient): Promise<void> {
     const annotations = Object.fromEntries(CALLS.map((name) => [name, provisioner]));
-    await this.#update(claim, client, (stored) => annotated(stored, annotations));
-    if (provisioner === FOLDER_PROVISIONER) return; // The built-in provisioner records its own events.
+    await this.#update(claim, client, (stored) => withAnnotations(stored, annotations));
+    if (provisioner === DIRECTORY_PROVISIONER) return; // The built-in provisioner records its own events.
     this.tell(claim, 'Normal', 'ExternalProvisioning', waitingFor(provisioner));
   }
 

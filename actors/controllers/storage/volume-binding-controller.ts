@@ -17,7 +17,7 @@ import {
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { ClaimBinding } from './claim-binding.js';
-import { isBoundByController, letGo } from './volume-bonds.js';
+import { isBoundByController, withoutClaimRef } from './volume-binding.js';
 import { isMatch } from './volume-match.js';
 import { CLAIMS, claimsView, classesView, isFree, type StorageViews, VOLUMES, volumesView } from './volume-views.js';
 
@@ -95,7 +95,7 @@ export class VolumeBindingController implements Controller {
    */
   async #release(volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const isUnused = volume.status?.phase === 'Available' && isBoundByController(volume);
-    await (isUnused ? this.#letGo(volume, client) : this.#giveUp(volume, client));
+    await (isUnused ? this.#unbind(volume, client) : this.#giveUp(volume, client));
   }
 
   /** Handles a volume whose claim was bound to another volume. */
@@ -103,7 +103,7 @@ export class VolumeBindingController implements Controller {
     const { metadata, spec } = volume;
     const isMade = metadata.annotations?.[PROVISIONED_BY] !== undefined;
     const isDeleted = isMade && spec.persistentVolumeReclaimPolicy === 'Delete';
-    await (isDeleted ? this.#giveUp(volume, client) : this.#letGo(volume, client));
+    await (isDeleted ? this.#giveUp(volume, client) : this.#unbind(volume, client));
   }
 
   /** Marks the volume Released, so that its provisioner can delete it. A Failed volume has been Released before. */
@@ -111,10 +111,10 @@ export class VolumeBindingController implements Controller {
     if (volume.status?.phase !== 'Failed') await this.#enter('Released', volume, client);
   }
 
-  async #letGo(volume: PersistentVolume, client: ResourceClient): Promise<void> {
+  async #unbind(volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const { name, uid } = volume.metadata;
     await client.update<PersistentVolume>(VOLUMES, name, uid, (stored) =>
-      isAsJudged(stored, volume) ? letGo(stored) : undefined,
+      isAsJudged(stored, volume) ? withoutClaimRef(stored) : undefined,
     );
   }
 

@@ -16,7 +16,10 @@ export function isHeldFor({ spec: { claimRef } }: PersistentVolume, { metadata }
 }
 
 /** Returns Kubernetes' message for why the volume cannot satisfy the claim, or undefined. Ignores the class. */
-export function whyUnable({ metadata, spec }: PersistentVolume, { spec: wanted }: PersistentVolumeClaim) {
+export function checkVolumeSatisfiesClaim(
+  { metadata, spec }: PersistentVolume,
+  { spec: wanted }: PersistentVolumeClaim,
+) {
   if (metadata.deletionTimestamp) return `the volume is marked for deletion ${JSON.stringify(metadata.name)}`;
   if (compareQuantities(sizeOf(spec.capacity), sizeOf(wanted.resources?.requests)) < 0)
     return 'requested PV is too small';
@@ -28,17 +31,17 @@ export function whyUnable({ metadata, spec }: PersistentVolume, { spec: wanted }
   return undefined;
 }
 
-/** Like `whyUnable`, for a volume that is not pre-bound to the claim: the class must match too. */
-export function whyUnlike(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
+/** Like `checkVolumeSatisfiesClaim`, for a volume that is not pre-bound to the claim: the class must match too. */
+export function checkVolumeMatchesClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (storageClassOf(volume) !== storageClassOf(claim)) return 'storageClassName does not match';
-  return whyUnable(volume, claim);
+  return checkVolumeSatisfiesClaim(volume, claim);
 }
 
 /** Whether a claim that names no volume may get this one. */
 export function isMatch(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const { selector } = claim.spec;
   if (selector && !matchesSelector(selector as never, volume.metadata.labels)) return false;
-  return whyUnlike(volume, claim) === undefined;
+  return checkVolumeMatchesClaim(volume, claim) === undefined;
 }
 
 /** Prefers fewer access modes, then smaller capacity, to leave the more capable volumes for other claims. */
@@ -48,7 +51,7 @@ function compare({ spec: a }: PersistentVolume, { spec: b }: PersistentVolume): 
 }
 
 /** Returns the best of the given matching volumes. */
-export const nearest = (volumes: readonly PersistentVolume[]): PersistentVolume | undefined =>
+export const bestMatch = (volumes: readonly PersistentVolume[]): PersistentVolume | undefined =>
   volumes.reduce<PersistentVolume | undefined>(
     (best, volume) => (best && compare(best, volume) <= 0 ? best : volume),
     undefined,

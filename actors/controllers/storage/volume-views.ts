@@ -7,7 +7,7 @@ import {
   type StorageClass,
 } from '../../../schemas/meta/object.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { isCompleted } from './volume-bonds.js';
+import { isCompleted } from './volume-binding.js';
 
 export const VOLUMES = 'persistentvolumes';
 export const CLAIMS = 'persistentvolumeclaims';

@@ -8,7 +8,7 @@ import {
   type DeploymentStatus,
   hasProgressDeadline,
   replaceCondition,
-  type Truth,
+  type ConditionStatus,
 } from './deployment-status.js';
 import { replicasOf } from './rollout-math.js';
 
@@ -61,7 +61,7 @@ export function progressConditions(
     count(status, 'replicas') === count(status, 'updatedReplicas') && current?.reason === 'NewReplicaSetAvailable';
   if (wasComplete) return conditions;
   const who = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
-  const say = (truth: Truth, reason: string, words: string) =>
+  const say = (truth: ConditionStatus, reason: string, words: string) =>
     deploymentCondition('Progressing', truth, reason, `${who} ${words}`, nowMs);
   if (isComplete(deployment, status)) {
     return replaceCondition(conditions, say('True', 'NewReplicaSetAvailable', 'has successfully progressed.'));

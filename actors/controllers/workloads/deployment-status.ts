@@ -7,7 +7,7 @@ import { maxUnavailableOf, replicasOf, totalReplicas } from './rollout-math.js';
 
 export type DeploymentStatus = NonNullable<Deployment['status']>;
 export type DeploymentCondition = NonNullable<DeploymentStatus['conditions']>[number];
-export type Truth = 'True' | 'False' | 'Unknown';
+export type ConditionStatus = 'True' | 'False' | 'Unknown';
 
 const DEADLINE_NONE = 2_147_483_647;
 
@@ -27,7 +27,7 @@ export function replaceCondition(
 
 export function deploymentCondition(
   type: 'Available' | 'Progressing' | 'ReplicaFailure',
-  status: Truth,
+  status: ConditionStatus,
   reason: string,
   message: string,
   nowMs: number,

@@ -7,7 +7,7 @@ import { isAlreadyExists, isNamespaceTerminating, messageOf, unlessGone } from '
 import { derivedAskId, derivedName } from './derived-name.js';
 import { type PodDraft, podOf } from './pod-draft.js';
 import type { PodItem } from '../pod-view.js';
-import { type PodWords, podWords } from './pod-words.js';
+import { type PodEventMessages, defaultPodEventMessages } from './pod-event-messages.js';
 import { slowStart } from './slow-start.js';
 
 /** A create was answered from the record of earlier asks, but its pod has since been deleted. Use the next attempt. */
@@ -34,14 +34,14 @@ const hasLabels = ({ labels, template }: PodDraft): boolean =>
  * The observation on which a plan is based. Another host may since have taken over and created the same pods, which the
  * view may already contain.
  */
-export interface Look {
+export interface PodObservation {
   readonly owner: KubeObject;
   readonly pods: readonly PodItem[];
   /** The revision of the pod view at that time. */
   readonly revision: number;
 }
 
-interface Making extends Look {
+interface Making extends PodObservation {
   readonly attempts: Attempts;
   readonly taken: ReadonlySet<string>;
 }
@@ -51,7 +51,7 @@ export class PodControl {
 
   constructor(
     private readonly events: ControllerEvents,
-    private readonly words: PodWords = podWords,
+    private readonly words: PodEventMessages = defaultPodEventMessages,
   ) {}
 
   forget(owner: ObjectKey): void {
@@ -59,7 +59,7 @@ export class PodControl {
   }
 
   /** Returns the first error, or undefined if all pods were created or the namespace is terminating. */
-  async create(client: ResourceClient, look: Look, drafts: readonly PodDraft[]): Promise<unknown> {
+  async create(client: ResourceClient, look: PodObservation, drafts: readonly PodDraft[]): Promise<unknown> {
     const taken = new Set(look.pods.map(({ name }) => name));
     const making = { ...look, attempts: this.#attemptsOf(look.owner), taken };
     const { error } = await slowStart(drafts.length, (i) => this.#createOne(client, drafts[i]!, making));
@@ -87,12 +87,12 @@ export class PodControl {
       const { stored } = await client.create('pods', podOf(owner, draft, name), { askId });
       const revision = decodeResourceVersion(stored.resourceVersion)?.revision ?? seen + 1;
       if (revision <= seen) throw new SpentAttemptError(`${name} was already created by an earlier attempt`);
-      this.#tell(owner, 'create', name);
+      this.#recordEvent(owner, 'create', name);
     } catch (error) {
       if (error instanceof SpentAttemptError) throw error;
       // A rejected attempt may succeed later and is reused. One whose name is taken never will.
       if (!isAlreadyExists(error)) attempts.next.set(place, Math.min(attempts.next.get(place)!, attempt));
-      if (!isNamespaceTerminating(error)) this.#tell(owner, 'create', name, error);
+      if (!isNamespaceTerminating(error)) this.#recordEvent(owner, 'create', name, error);
       throw error;
     }
   }
@@ -105,15 +105,16 @@ export class PodControl {
 
   async #removeOne(client: ResourceClient, owner: KubeObject, { key, name, uid }: PodItem): Promise<unknown> {
     try {
-      if (await unlessGone(client.delete('pods', key, { preconditions: { uid } }))) this.#tell(owner, 'delete', name);
+      if (await unlessGone(client.delete('pods', key, { preconditions: { uid } })))
+        this.#recordEvent(owner, 'delete', name);
       return undefined;
     } catch (error) {
-      this.#tell(owner, 'delete', name, error);
+      this.#recordEvent(owner, 'delete', name, error);
       return error;
     }
   }
 
-  #tell(owner: KubeObject, does: 'create' | 'delete', pod: string, error?: unknown): void {
+  #recordEvent(owner: KubeObject, does: 'create' | 'delete', pod: string, error?: unknown): void {
     const { type, reason, message } = this.words(owner, does, pod, error === undefined ? undefined : messageOf(error));
     this.events.record(owner, type, reason, message);
   }

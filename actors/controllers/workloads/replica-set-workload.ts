@@ -1,6 +1,6 @@
 /** ReplicaSets: https://kubernetes.io/docs/concepts/workloads/controllers/replicaset/. */
 import type { ReplicaSet } from '../../../schemas/meta/object.js';
-import { briefGatheringMs } from '../gathered-changes.js';
+import { shortBatchingDelayMs } from '../batching-delay.js';
 import { podsView } from '../pod-view.js';
 import { decideReplicas, openRelated, type Related } from './replicas.js';
 import type { Workload } from './workload.js';
@@ -12,7 +12,7 @@ export const replicaSetWorkload: Workload<ReplicaSet, Related> = {
   name: 'replicaset-controller',
   owners: replicaSetsView,
   pods: podsView,
-  gatheringMs: briefGatheringMs,
+  gatheringMs: shortBatchingDelayMs,
   open: openRelated,
   decide: decideReplicas,
 };

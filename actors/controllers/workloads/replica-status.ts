@@ -4,13 +4,13 @@ import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { ReplicaSet, ReplicationController } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { isActive, isAvailable, isTerminating } from '../pod-view.js';
-import type { Failure, Seen } from './workload.js';
+import type { Failure, WorkloadObservation } from './workload.js';
 
 const FAILURE = 'ReplicaFailure';
 
 export type ReplicaOwner = ReplicaSet | ReplicationController;
 
-export function replicaStatus({ owner, pods, nowMs }: Seen<ReplicaOwner>, failure: Failure | undefined) {
+export function replicaStatus({ owner, pods, nowMs }: WorkloadObservation<ReplicaOwner>, failure: Failure | undefined) {
   const { template, minReadySeconds = 0 } = owner.spec ?? {};
   const conditions = conditionsOf(owner, failure, nowMs);
   let [replicas, ready, available, labeled, terminating] = [0, 0, 0, 0, 0];
@@ -24,18 +24,18 @@ export function replicaStatus({ owner, pods, nowMs }: Seen<ReplicaOwner>, failur
     if (containsLabels(template?.metadata?.labels, pod.labels)) labeled++;
   }
   return {
-    ...shown('availableReplicas', available),
+    ...countIfNonZero('availableReplicas', available),
     ...(conditions.length > 0 && { conditions: [...conditions] }),
-    ...shown('fullyLabeledReplicas', labeled),
-    ...shown('observedGeneration', owner.metadata.generation ?? 0),
-    ...shown('readyReplicas', ready),
+    ...countIfNonZero('fullyLabeledReplicas', labeled),
+    ...countIfNonZero('observedGeneration', owner.metadata.generation ?? 0),
+    ...countIfNonZero('readyReplicas', ready),
     replicas,
     ...(owner.kind === 'ReplicaSet' && { terminatingReplicas: terminating }),
   };
 }
 
 /** Kubernetes omits some counts where they are 0. */
-export const shown = (field: string, count: number) => (count > 0 ? { [field]: count } : {});
+export const countIfNonZero = (field: string, count: number) => (count > 0 ? { [field]: count } : {});
 
 /** Keeps the first ReplicaFailure condition until a reconcile succeeds. */
 function conditionsOf({ status }: ReplicaOwner, failure: Failure | undefined, nowMs: number) {

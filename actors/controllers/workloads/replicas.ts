@@ -4,9 +4,9 @@ import type { View } from '../../../runtime/views/view.js';
 import { controllerOf } from '../../../schemas/meta/object.js';
 import { podsToDelete } from './pod-deletion-rank.js';
 import { isActive, nextAvailableMs, type PodItem, podsView } from '../pod-view.js';
-import { refusalWaitMs } from './refusal-back-off.js';
+import { rejectionBackoffMs } from './rejection-backoff.js';
 import { type ReplicaOwner, replicaStatus } from './replica-status.js';
-import type { Failure, Seen, Step } from './workload.js';
+import type { Failure, WorkloadObservation, Step } from './workload.js';
 
 /** Pods created or deleted per reconcile, so that a large owner's status is updated in between. */
 const BURST_MAX = 500;
@@ -38,7 +38,7 @@ export async function openRelated({ views }: ControllerContext, owners: View<Rep
   return (): Related => ({ related });
 }
 
-export function decideReplicas(seen: Seen<ReplicaOwner> & Related) {
+export function decideReplicas(seen: WorkloadObservation<ReplicaOwner> & Related) {
   const { owner, pods, nowMs, related } = seen;
   const status = (failure?: Failure) => replicaStatus(seen, failure);
   const active = pods.filter(isActive);
@@ -46,7 +46,7 @@ export function decideReplicas(seen: Seen<ReplicaOwner> & Related) {
   if (owner.metadata.deletionTimestamp !== undefined) return { status, againAtMs };
   const { replicas = 1, template = {} } = owner.spec ?? {};
   const missing = replicas - active.length;
-  const waitMs = missing > 0 ? refusalWaitMs(pods, replicas, nowMs) : 0;
+  const waitMs = missing > 0 ? rejectionBackoffMs(pods, replicas, nowMs) : 0;
   if (waitMs > 0) return { status, againAtMs: nowMs + waitMs };
   const count = Math.min(Math.abs(missing), missing > 0 ? createsMax(active.length) : BURST_MAX);
   const steps: Step[] = [];

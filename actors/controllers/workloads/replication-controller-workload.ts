@@ -3,7 +3,7 @@
  * https://kubernetes.io/docs/concepts/workloads/controllers/replicationcontroller/.
  */
 import type { ReplicationController } from '../../../schemas/meta/object.js';
-import { briefGatheringMs } from '../gathered-changes.js';
+import { shortBatchingDelayMs } from '../batching-delay.js';
 import { podsView } from '../pod-view.js';
 import { decideReplicas, openRelated, type Related } from './replicas.js';
 import type { Workload } from './workload.js';
@@ -14,7 +14,7 @@ export const replicationControllerWorkload: Workload<ReplicationController, Rela
   owners: workloadsView('replicationcontrollers', 'ReplicationController'),
   selectorOf: ({ spec }) => ({ matchLabels: spec?.selector }),
   pods: podsView,
-  gatheringMs: briefGatheringMs,
+  gatheringMs: shortBatchingDelayMs,
   open: openRelated,
   decide: decideReplicas,
 };

@@ -42,7 +42,7 @@ export function templateOf({ data }: Pick<ControllerRevision, 'data'>): PodTempl
  * Whether two templates are equal after applying the current defaults. A newly added default must not create a
  * revision, which would restart all pods.
  */
-export function sameMeaning(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
+export function areTemplatesEquivalent(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
   return deepEqual(revisionData(defaulted(a)), revisionData(defaulted(b)));
 }
 

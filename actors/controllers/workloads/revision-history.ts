@@ -12,7 +12,7 @@ import {
   type PodTemplateSpec,
 } from '../../../schemas/meta/object.js';
 import type { ObjectWrite } from './object-write.js';
-import { revisionData, sameMeaning, templateOf } from './revision-data.js';
+import { revisionData, areTemplatesEquivalent, templateOf } from './revision-data.js';
 import { type OwnedRevisions, revisionsView } from './revisions.js';
 
 const KEPT = 10;
@@ -93,7 +93,7 @@ function revisionOf(template: PodTemplateSpec, revisions: readonly ControllerRev
   const data = revisionData(template);
   const newest = revisions.at(-1);
   const same = revisions.findLast((revision) => deepEqual(revision.data, data));
-  return same ?? (newest && sameMeaning(templateOf(newest), template) ? newest : undefined);
+  return same ?? (newest && areTemplatesEquivalent(templateOf(newest), template) ? newest : undefined);
 }
 
 function created(owner: Revised, revision: number, { isTaken }: KnownRevisions, { hashLabel }: HistoryRules) {

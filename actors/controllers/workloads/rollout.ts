@@ -11,7 +11,7 @@ import {
   deploymentCondition,
   hasProgressDeadline,
   replaceCondition,
-  type Truth,
+  type ConditionStatus,
 } from './deployment-status.js';
 import { newReplicaSet, sameTemplate } from './new-replica-set.js';
 import { newestAnnotations, REVISION, revisionOf, withSizes } from './revision-annotations.js';
@@ -100,7 +100,7 @@ export class Rollout {
     this.say('Progressing', 'True', 'FoundNewReplicaSet', message);
   }
 
-  say(type: 'Progressing', status: Truth, reason: string, message: string): void {
+  say(type: 'Progressing', status: ConditionStatus, reason: string, message: string): void {
     this.conditions = replaceCondition(this.conditions, deploymentCondition(type, status, reason, message, this.nowMs));
   }
 

@@ -14,7 +14,7 @@ import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { controllerOf, type CronJob, type Job, keyOf, type ObjectKey } from '../../../schemas/meta/object.js';
 import { unlessGone } from '../write-errors.js';
-import { cronJobsView, isUnnoted } from './cron-job/scheduled-job.js';
+import { cronJobsView, isUnrecorded } from './cron-job/scheduled-job.js';
 import { finishOf } from './job/job-finish.js';
 import { jobsView } from './job/job-workload.js';
 
@@ -62,7 +62,7 @@ export class TtlAfterFinishedController implements Controller {
   #isAwaited(job: Job): boolean {
     const owner = controllerOf(job);
     const cronJob = owner && this.#cronJobs.get(keyOf(job.metadata.namespace, owner.name));
-    return cronJob?.metadata.uid === owner?.uid && cronJob !== undefined && isUnnoted(job, cronJob);
+    return cronJob?.metadata.uid === owner?.uid && cronJob !== undefined && isUnrecorded(job, cronJob);
   }
 
   #leftMs(job: Job): number | undefined {

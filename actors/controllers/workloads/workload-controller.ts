@@ -18,9 +18,9 @@ import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { messageOf } from '../write-errors.js';
 import { writeObjects } from './object-write.js';
 import { type Ownable, ownedBy, ownersOf } from './ownership.js';
-import { type Look, PodControl } from './pod-control.js';
+import { type PodObservation, PodControl } from './pod-control.js';
 import { type PodItem, podsView } from '../pod-view.js';
-import type { Told } from './pod-words.js';
+import type { EventText } from './pod-event-messages.js';
 import type { Failure, Gather, Step, Workload } from './workload.js';
 
 const NOBODY: readonly ObjectKey[] = [];
@@ -65,7 +65,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     );
     context.watch(this.#pods, (pod) => (pod.controller ? this.#inTime(this.#ownersOf(pod)) : NOBODY));
     context.watch(this.#strays, (pod) => (pod.controller ? NOBODY : this.#inTime(this.#ownersOf(pod))));
-    this.#tellOfUntouched();
+    this.#logUntouched();
   }
 
   /** Returns the keys to reconcile now, and enqueues the others after their debounce delay. */
@@ -86,7 +86,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
   }
 
   /** Logs the owners that an earlier release stored without running, because their pods appear unexpectedly. */
-  #tellOfUntouched(): void {
+  #logUntouched(): void {
     const { isUntouched = () => false, isLeftAlone = () => false } = this.workload;
     const isNew = (owner: O) => isUntouched(owner) && !isLeftAlone(owner);
     const untouched = [...this.#owners.all()].flatMap(([key, owner]) => (isNew(owner) ? [key] : []));
@@ -116,7 +116,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     const more = await this.#gather(seen, client);
     if (!more) return again(0);
     const { steps = [], status, againAtMs } = this.workload.decide({ ...seen, ...more });
-    const failed = await this.#carryOut(steps, seen, client);
+    const failed = await this.#applyPlan(steps, seen, client);
     await this.#writeStatus(owner, status(failed?.failure), client);
     if (failed) throw failed.error;
     return againAtMs === undefined ? done : again(againAtMs - clock.now());
@@ -140,27 +140,27 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     return ownedBy(client, claimant, 'pods', candidates);
   }
 
-  async #carryOut(steps: readonly Step[], look: Look, client: ResourceClient): Promise<Failed | undefined> {
+  async #applyPlan(steps: readonly Step[], look: PodObservation, client: ResourceClient): Promise<Failed | undefined> {
     for (const step of steps) {
       const [reason, error] = await this.#take(step, look, client);
       if (error === undefined) continue;
-      if ('write' in step && step.failed) this.#tell(look.owner, step.failed(messageOf(error)));
+      if ('write' in step && step.failed) this.#recordEvents(look.owner, step.failed(messageOf(error)));
       return { failure: { reason, message: messageOf(error) }, error };
     }
     return undefined;
   }
 
-  async #take(step: Step, look: Look, client: ResourceClient): Promise<[Failure['reason'], unknown]> {
+  async #take(step: Step, look: PodObservation, client: ResourceClient): Promise<[Failure['reason'], unknown]> {
     const { owner } = look;
     if ('create' in step) return ['FailedCreate', await this.#control.create(client, look, step.create)];
     if ('remove' in step) return ['FailedDelete', await this.#control.remove(client, owner, step.remove)];
     if ('write' in step)
       return ['FailedWrite', await writeObjects(client, step.write).catch((error: unknown) => error)];
-    this.#tell(owner, step.tell);
+    this.#recordEvents(owner, step.tell);
     return ['FailedWrite', undefined];
   }
 
-  #tell(owner: KubeObject, { type, reason, message }: Told): void {
+  #recordEvents(owner: KubeObject, { type, reason, message }: EventText): void {
     this.#context.events.record(owner, type, reason, message);
   }
 

@@ -10,7 +10,7 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { ObjectWrite } from './object-write.js';
 import type { Ownable } from './ownership.js';
 import type { PodDraft } from './pod-draft.js';
-import type { PodWords, Told } from './pod-words.js';
+import type { PodEventMessages, EventText } from './pod-event-messages.js';
 import type { PodItem } from '../pod-view.js';
 
 /** `O` is the owner kind, `M` the additional data gathered for `decide`, and `P` the projection of a pod. */
@@ -38,7 +38,7 @@ export interface Workload<O extends KubeObject, M extends object = object, P ext
   /** A finalizer that pods have from creation or adoption until release, so that none is deleted unobserved. */
   readonly finalizer?: string;
   /** Messages for pod events, if they differ from a ReplicaSet's. */
-  readonly words?: PodWords;
+  readonly words?: PodEventMessages;
   /** Whether to skip the owner and its pods, because it is finished or managed by another controller. */
   readonly isLeftAlone?: (owner: O) => boolean;
   /**
@@ -49,10 +49,10 @@ export interface Workload<O extends KubeObject, M extends object = object, P ext
   /** Opens the additional views that `decide` needs, and watches those whose changes affect owners. */
   open(context: ControllerContext, owners: View<O>): Promise<Gather<O, M, P>>;
   /** Must be pure. */
-  decide(seen: Seen<O, P> & M): Plan<O>;
+  decide(seen: WorkloadObservation<O, P> & M): Plan<O>;
 }
 
-export interface Seen<O, P extends PodItem = PodItem> {
+export interface WorkloadObservation<O, P extends PodItem = PodItem> {
   readonly owner: O;
   /** The pods that the owner controls, including finished and terminating ones. */
   readonly pods: readonly P[];
@@ -66,7 +66,7 @@ export interface Seen<O, P extends PodItem = PodItem> {
  * once the views have that write.
  */
 export type Gather<O, M, P extends PodItem = PodItem> = (
-  seen: Seen<O, P>,
+  seen: WorkloadObservation<O, P>,
   client: ResourceClient,
 ) => M | undefined | Promise<M | undefined>;
 
@@ -93,9 +93,9 @@ export type Step =
   | { readonly create: readonly PodDraft[] }
   | { readonly remove: readonly PodItem[] }
   /** Other writes, including pod patches. `failed` builds the event to record if one fails. */
-  | { readonly write: readonly ObjectWrite[]; readonly failed?: (why: string) => Told }
+  | { readonly write: readonly ObjectWrite[]; readonly failed?: (why: string) => EventText }
   /** Records an event on the owner. */
-  | { readonly tell: Told };
+  | { readonly tell: EventText };
 
 export interface Failure {
   readonly reason: 'FailedCreate' | 'FailedDelete' | 'FailedWrite';

@@ -27,7 +27,7 @@ const namespaceSpec: ViewSpec<Labels> = { type: 'namespaces', project: ({ metada
 
 export class ClusterPolicies {
   readonly #members = new Map<string, SetMembers>();
-  readonly #ends: readonly (() => void)[];
+  readonly #cleanups: readonly (() => void)[];
   /** Nodes whose pods have changed since the last round. */
   readonly #changed = new Set<string>();
   #isAllChanged = true;
@@ -38,7 +38,7 @@ export class ClusterPolicies {
     private readonly namespaces: View<Labels>,
     private readonly wake: () => void,
   ) {
-    this.#ends = [
+    this.#cleanups = [
       policies.onChange(() => this.#allChanged()),
       pods.onChange(({ before, after }) => this.#podChanged(before, after)),
       namespaces.onChange(({ before, after }) => {
@@ -54,7 +54,7 @@ export class ClusterPolicies {
   }
 
   end(): void {
-    for (const end of this.#ends) end();
+    for (const end of this.#cleanups) end();
   }
 
   /** Returns the node's rules, or undefined if they are unchanged since the last round. */

@@ -15,7 +15,7 @@ const RETRY_MS = 1_000;
 
 const countSpec: ViewSpec<true> = { type: 'networkpolicies.networking.k8s.io', project: () => true };
 
-export interface PolicyFeedsParts {
+export interface PolicyFeedsDependencies {
   readonly views: Views;
   readonly bus: Bus;
   readonly clock: Clock;
@@ -29,7 +29,7 @@ export class PolicyFeeds {
   #soon: Timer | undefined;
   #working: Promise<void> | undefined;
 
-  constructor(private readonly parts: PolicyFeedsParts) {}
+  constructor(private readonly parts: PolicyFeedsDependencies) {}
 
   /** Handles the position that a node reported in its heartbeat. Rejects while the store is unavailable. */
   async heard(node: string, position: string): Promise<void> {
@@ -88,10 +88,10 @@ export class PolicyFeeds {
     // Reading all pods of a large cluster takes longer than starting a pod that was created with the policy.
     if (!this.#cluster) for (const feed of this.#nodes.values()) feed.announce();
     this.#cluster ??= await (await import('./cluster-policies.js')).ClusterPolicies.open(this.parts.views, this.#wake);
-    this.#tell(this.#cluster);
+    this.#publish(this.#cluster);
   }
 
-  #tell(cluster: ClusterPolicies): void {
+  #publish(cluster: ClusterPolicies): void {
     const used = new Set<string>();
     for (const [node, feed] of this.#nodes) {
       const rules = cluster.rulesOf(node, !feed.hasBegun);

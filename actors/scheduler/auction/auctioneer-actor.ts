@@ -57,7 +57,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   readonly #statusWriter: PodStatusWriter;
   readonly #guard: Guard;
   readonly #hold: RecoveryHold;
-  #holdEnded: Promise<void> = Promise.resolve();
+  #holdReleased: Promise<void> = Promise.resolve();
   readonly #subscriptions: (() => void)[] = [];
   readonly #stopped = new AbortController();
   #nodes!: View<NodeFacts>;
@@ -127,7 +127,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#scheduleFlush();
     void this.#pools.assignAll();
     const facts = [...this.#nodes.all()].map(([, node]) => node);
-    this.#holdEnded = this.#hold.run(facts, this.#stopped.signal).then(() => this.#schedule());
+    this.#holdReleased = this.#hold.run(facts, this.#stopped.signal).then(() => this.#schedule());
     this.#schedule();
   }
 
@@ -390,7 +390,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   async bindOutside(binding: ExternalBinding): Promise<AwardOutcome> {
-    await this.#holdEnded;
+    await this.#holdReleased;
     return this.#bindToNode(binding);
   }
 

@@ -24,7 +24,7 @@ import { digestOf } from './digest.js';
 import { explainBid } from '../explaining/explain-bid.js';
 import { Ledger } from './ledger.js';
 import { type NodeFacts, nodeFactsView } from '../facts/node-facts.js';
-import { place } from './place.js';
+import { findOffers } from './find-offers.js';
 import { Nominations, nominatedPodsView } from '../queue/nominations.js';
 import { VictimSearches } from '../preemption/victim-searches.js';
 import { type CompiledProfile, compiledDefault, compiledProfile } from '../profiles/compiled-profile.js';
@@ -157,7 +157,7 @@ export class BidderActor implements Actor, BidderProtocol {
     const digest = digestOf(this.#ledger);
     const applied = this.#nominations.apply(this.#ledger, call);
     const wanted = { request, count, rules, profile, images, preferred: applied.own };
-    const placed = place(this.#ledger, wanted, this.self.random);
+    const placed = findOffers(this.#ledger, wanted, this.self.random);
     applied.undo();
     return { kind: 'bid', digest, ...placed };
   }

@@ -10,7 +10,7 @@ import type { AdmittedBinding } from '../../../schemas/messages/auction.js';
 import type { Bind, Guard, Written } from '../../../schemas/messages/resource.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
-import { isRetryableRejection } from '../refusals.js';
+import { isRetryableRejection } from '../retryable-rejection.js';
 
 export interface Binding {
   readonly key: ObjectKey;

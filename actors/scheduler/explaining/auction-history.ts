@@ -32,7 +32,7 @@ export const silentPool = ({ name, nodes }: Pool): PoolResponse => ({
   offers: 0,
 });
 
-function said({ pool, bid: { offers, decline } }: PoolBid): PoolResponse {
+function summarizeBid({ pool, bid: { offers, decline } }: PoolBid): PoolResponse {
   const [best] = offers;
   return {
     pool: pool.name,
@@ -58,7 +58,7 @@ export class AuctionHistory {
     const places = new Map<string, string | undefined>();
     for (const { pod, node } of won) places.set(pod.uid, node);
     for (const { uid } of rest) places.set(uid, undefined);
-    const asked = [...poolBids.map(said), ...silent.map(silentPool)];
+    const asked = [...poolBids.map(summarizeBid), ...silent.map(silentPool)];
     this.#records.push({ atMs, pods: won.length + rest.length, pools, asked, awarded: won.length, places });
     this.#pods += places.size;
     while (this.#records.length > AUCTIONS_MAX || (this.#pods > PODS_MAX && this.#records.length > 1)) {

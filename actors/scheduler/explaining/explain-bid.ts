@@ -5,7 +5,7 @@
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodesExplanation, Obstacle, ReasonCount, ScoredNode } from '../../../schemas/messages/placement.js';
 import type { Ledger, LedgerNode } from '../bidding/ledger.js';
-import type { PlacementQuery } from '../bidding/place.js';
+import type { PlacementQuery } from '../bidding/find-offers.js';
 import { type Domains, domainsOf, type TopologyRules, pointsOf, checkTopology } from '../topology/topology-rules.js';
 import { localRules } from '../topology/local-rules.js';
 import { barredNodeFilter } from '../volumes/barred-nodes.js';

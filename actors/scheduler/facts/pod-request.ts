@@ -1,7 +1,7 @@
 /** Derives what a pod requires of a node. Requests are interned: equivalent pods share one object. */
 import type { Container, Pod, PodSpec } from '../../../schemas/meta/object.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
-import { hostPortsOf, podNeeds } from '../../../schemas/kinds/pod/pod-needs.js';
+import { hostPortsOf, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
 import type { NodeTerm, PodRequest } from '../../../schemas/messages/auction.js';
 import { mountedDisks } from './mounted-disks.js';
 import { topologyConstraintsOf } from './topology-constraints.js';
@@ -37,8 +37,8 @@ function imagesOf({ containers, initContainers = [] }: PodSpec): string[] {
 
 function makeRequest(pod: Pod): RequestFields {
   const { spec } = pod;
-  const { cpu = 0, memory = 0, ...others } = podNeeds(spec);
-  const scored = podNeeds(spec, DEFAULT_SCORING_REQUESTS);
+  const { cpu = 0, memory = 0, ...others } = podRequests(spec);
+  const scored = podRequests(spec, DEFAULT_SCORING_REQUESTS);
   const [claims, disks, features] = [claimsOf(pod), mountedDisks(spec), requiredFeatures(spec)];
   return {
     profile: spec.schedulerName ?? DEFAULT_SCHEDULER,

@@ -6,7 +6,7 @@ import type { PodIdentity, PodRequest } from '../../../schemas/messages/auction.
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { GROUP_LABEL, type PodGroup, podGroupOf } from './pod-group.js';
-import { asItCounts } from './counted-pod.js';
+import { withEffectiveRequests } from './effective-requests.js';
 import { podIdentityOf } from './pod-identity.js';
 import { DEFAULT_SCHEDULER, podRequestOf } from './pod-request.js';
 
@@ -47,7 +47,7 @@ export const boundPodsView: ViewSpec<BoundPod> = {
       key,
       uid: metadata.uid,
       node: spec.nodeName,
-      request: podRequestOf(asItCounts(pod)),
+      request: podRequestOf(withEffectiveRequests(pod)),
       identity: podIdentityOf(pod),
       priority: spec.priority ?? 0,
       startTime: status?.startTime,

@@ -11,7 +11,7 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { BoundPod, UnboundPod } from '../facts/scheduling-views.js';
-import { isRetryableRejection } from '../refusals.js';
+import { isRetryableRejection } from '../retryable-rejection.js';
 
 const BUDGET_MS = 10_000;
 const RETRY_DELAY_MIN_MS = 100;

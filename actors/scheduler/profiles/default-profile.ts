@@ -2,7 +2,7 @@
 import type { SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { RebalanceSettings } from '../rebalancing/rebalance-settings.js';
-import { defaultFilters, defaultScores } from './plug-ins.js';
+import { defaultFilters, defaultScores } from './plugins.js';
 
 export interface SchedulerConfiguration {
   /** By `schedulerName`. Pods that name another scheduler are ignored. */

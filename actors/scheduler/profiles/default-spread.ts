@@ -35,7 +35,7 @@ export function readDefaultSpread(reader: FieldReader, args: Fields, path: strin
   if (type !== 'System' && type !== 'List') reader.reject(notSupported(typeAt, type, ['System', 'List']));
   else if (type === 'System' && constraints.length > 0)
     reader.reject(invalid(typeAt, type, 'when .defaultConstraints are not empty'));
-  refuseRepeats(reader, constraints, at);
+  rejectDuplicates(reader, constraints, at);
   return { defaultSpread: type === 'List' ? constraints : systemSpread };
 }
 
@@ -71,7 +71,7 @@ function readConstraint(reader: FieldReader, value: unknown, path: string): Spre
   };
 }
 
-function refuseRepeats(reader: FieldReader, constraints: readonly SpreadConstraint[], path: string): void {
+function rejectDuplicates(reader: FieldReader, constraints: readonly SpreadConstraint[], path: string): void {
   const seen = new Set<string>();
   for (const [i, { topologyKey, isHard }] of constraints.entries()) {
     const pair = `{${topologyKey}, ${isHard ? WHEN[0] : WHEN[1]}}`;

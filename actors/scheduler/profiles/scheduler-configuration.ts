@@ -3,9 +3,9 @@ import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profi
 import { duplicate, forbidden, invalid, required } from '../../../schemas/meta/field-errors.js';
 import { defaultProfile, type SchedulerConfiguration } from './default-profile.js';
 import { child, type Fields, FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
-import { readPlugInConfig } from './plug-in-args.js';
-import { defaultScores } from './plug-ins.js';
-import { enabledAt, type PlugInSets, readPlugInSets } from './plug-in-sets.js';
+import { readPluginConfig } from './plugin-args.js';
+import { defaultScores } from './plugins.js';
+import { enabledAt, type PluginSets, readPluginSets } from './plugin-sets.js';
 
 const API_VERSION = 'kubescheduler.config.k8s.io/v1';
 const KIND = 'KubeSchedulerConfiguration';
@@ -43,7 +43,7 @@ export class SchedulerConfigurationError extends Error {
 }
 
 /** Reads a parsed YAML or JSON document. Throws a SchedulerConfigurationError that lists all problems. */
-export function schedulerConfiguration(document: unknown): SchedulerConfiguration {
+export function parseSchedulerConfiguration(document: unknown): SchedulerConfiguration {
   const reader = new FieldReader();
   const why = validateKind(document);
   if (why) throw new SchedulerConfigurationError([why]);
@@ -120,8 +120,8 @@ function readProfile(
   const known = ['schedulerName', 'percentageOfNodesToScore', 'plugins', 'pluginConfig'];
   const fields = reader.fields(value, path, known);
   const schedulerName = reader.text(fields['schedulerName'], child(path, 'schedulerName'), name);
-  const sets = readPlugInSets(reader, fields['plugins'], child(path, 'plugins'));
-  checkRequiredPlugIns(reader, sets, path, schedulerName);
+  const sets = readPluginSets(reader, fields['plugins'], child(path, 'plugins'));
+  checkRequiredPlugins(reader, sets, path, schedulerName);
   return {
     ...defaultProfile,
     schedulerName,
@@ -129,16 +129,16 @@ function readProfile(
     scores: scoresOf(sets),
     preempts: enabledAt('postFilter', sets).has('DefaultPreemption'),
     percentageOfNodesToScore: readPercentage(reader, fields, path, percentage),
-    ...readPlugInConfig(reader, fields['pluginConfig'], child(path, 'pluginConfig')),
+    ...readPluginConfig(reader, fields['pluginConfig'], child(path, 'pluginConfig')),
   };
 }
 
 /** Omits VolumeBinding, which scores only under a Kubernetes feature gate that is off. */
-const scoresOf = (sets: PlugInSets): Record<string, number> =>
+const scoresOf = (sets: PluginSets): Record<string, number> =>
   Object.fromEntries([...enabledAt('score', sets)].filter(([name]) => name in defaultScores));
 
 /** A profile needs a queue sort plugin, a bind plugin, and the checks that the API and node agents enforce anyway. */
-function checkRequiredPlugIns(reader: FieldReader, sets: PlugInSets, path: string, name: string): void {
+function checkRequiredPlugins(reader: FieldReader, sets: PluginSets, path: string, name: string): void {
   const at = child(path, 'plugins');
   if (!enabledAt('queueSort', sets).has('PrioritySort'))
     reader.report(`${at}: only one queue sort plugin required for profile with scheduler name "${name}", but got 0`);

@@ -10,7 +10,7 @@
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
-import { type BackOff, backoffMs } from './back-off.js';
+import { type BackoffLimits, backoffMs } from './backoff.js';
 import type { PodGroup } from '../facts/pod-group.js';
 import { cause } from './wake-causes.js';
 
@@ -70,7 +70,7 @@ export class PendingPods {
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonic'>,
-    private readonly backOff?: BackOff,
+    private readonly backOff?: BackoffLimits,
   ) {}
 
   get ready(): number {

@@ -14,7 +14,7 @@ export function balancedAllocation(resources: readonly string[]): AllocationScor
   const isPair = resources.length === 2 && resources.includes('cpu') && resources.includes('memory');
   if (isPair) return pairScore;
   return (node, use, request) =>
-    resources.some((name) => asked(request, name) > 0)
+    resources.some((name) => requested(request, name) > 0)
       ? changed(deviation(resources, node, use, request, 0), deviation(resources, node, use, request, 1))
       : 0;
 }
@@ -43,7 +43,7 @@ function deviation(
   let [count, sum, squares] = [0, 0, 0];
   for (const name of resources) {
     const total = totalOf(node, name);
-    const more = asked(request, name);
+    const more = requested(request, name);
     if (total === 0 || (more === 0 && isExtended(name))) continue;
     const share = fraction(taken(use, name) + pods * more, total);
     count++;
@@ -55,7 +55,7 @@ function deviation(
   return Math.sqrt(Math.max(0, squares / count - mean * mean));
 }
 
-function asked(request: PodRequest, name: string): number {
+function requested(request: PodRequest, name: string): number {
   if (name === 'cpu') return request.cpuMillis;
   return name === 'memory' ? request.memoryBytes : (request.others[name] ?? 0);
 }

@@ -1,6 +1,6 @@
 /** The auctioneer's views of claims, volumes, storage classes and CSI objects, reduced to what affects scheduling. */
 import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
-import { FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
+import { DIRECTORY_PROVISIONER } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { BIND_COMPLETED, SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import type { NodeTerm } from '../../../schemas/messages/auction.js';
 import { compileSelector, type LabelPredicate, type Labels } from '../../../schemas/meta/label-selector.js';
@@ -118,7 +118,7 @@ function classFacts({ metadata, provisioner, volumeBindingMode, allowedTopologie
   return {
     name: metadata.name,
     provisioner: provisioner === NO_PROVISIONER ? undefined : provisioner,
-    isOnNodes: provisioner === FOLDER_PROVISIONER,
+    isOnNodes: provisioner === DIRECTORY_PROVISIONER,
     waitsForConsumer: volumeBindingMode === 'WaitForFirstConsumer',
     topologies: allowedTopologies.map(({ matchLabelExpressions = [] }: any) => ({
       matchExpressions: matchLabelExpressions.map(({ key, values }: any) => ({ key, operator: 'In', values })),

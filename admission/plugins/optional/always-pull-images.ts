@@ -4,13 +4,13 @@
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { notSupported } from '../../../schemas/meta/field-errors.js';
 import type { PodSpec } from '../../../schemas/meta/object.js';
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 import { containersIn, isPodWrite, specOf, withSpec } from './pods.js';
 
 const ALWAYS = 'Always' as const;
 
 /** An update that adds no image needs no new pull. */
-function bringsImages({ operation, object, oldObject }: AdmissionRequest): boolean {
+function addsImages({ operation, object, oldObject }: AdmissionRequest): boolean {
   if (operation === 'CREATE') return true;
   const before = new Set(containersIn(specOf(oldObject)).map(([, { image }]) => image));
   return containersIn(specOf(object)).some(([, { image }]) => !before.has(image));
@@ -41,15 +41,15 @@ function others(spec: Partial<PodSpec>): readonly (readonly [path: string, polic
   return [...containers, ...volumes].filter(([, policy]) => policy !== ALWAYS);
 }
 
-export const alwaysPullImages: AdmissionPlugIn = {
+export const alwaysPullImages: AdmissionPlugin = {
   name: 'AlwaysPullImages',
   looksAt: isPodWrite,
   change: (request) =>
-    bringsImages(request) && others(specOf(request.object)).length > 0
+    addsImages(request) && others(specOf(request.object)).length > 0
       ? withSpec(request, alwaysPulled(specOf(request.object)))
       : undefined,
   check(request) {
-    const [first] = bringsImages(request) ? others(specOf(request.object)) : [];
+    const [first] = addsImages(request) ? others(specOf(request.object)) : [];
     if (!first) return;
     const { field, message } = notSupported(first[0], first[1] ?? '', [ALWAYS]);
     const name = request.object?.metadata.name ?? '';

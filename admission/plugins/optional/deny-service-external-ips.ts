@@ -3,11 +3,11 @@
  */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
 
 const addressesOf = (service: KubeObject | undefined): readonly string[] => service?.['spec']?.externalIPs ?? [];
 
-export const denyServiceExternalIps: AdmissionPlugIn = {
+export const denyServiceExternalIps: AdmissionPlugin = {
   name: 'DenyServiceExternalIPs',
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'services' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),

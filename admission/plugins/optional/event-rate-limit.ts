@@ -3,7 +3,7 @@ import type { EventLimit } from '../../configuration/event-limits.js';
 import { TooManyRequestsError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 import { TokenBuckets } from './token-buckets.js';
 
 function sourceAndObject(event: KubeObject | undefined): string {
@@ -20,7 +20,7 @@ const KEYS: Readonly<Record<EventLimit['type'], (request: AdmissionRequest) => s
 };
 
 /** The limits apply to each process separately. */
-export function eventRateLimit(limits: readonly EventLimit[], clock: Clock): AdmissionPlugIn {
+export function eventRateLimit(limits: readonly EventLimit[], clock: Clock): AdmissionPlugin {
   const counted = limits.map((limit) => ({ ...limit, buckets: new TokenBuckets(limit, limit.keysMax, clock) }));
   return {
     name: 'EventRateLimit',

@@ -1,7 +1,7 @@
 /** ExtendedResourceToleration: a pod that requests an extended resource tolerates taints with that resource's name. */
 import { isExtendedResource } from '../../../schemas/kinds/resource-names.js';
 import type { PodSpec, Toleration } from '../../../schemas/meta/object.js';
-import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
 import { isPodWrite, specOf, withSpec } from './pods.js';
 
 function devicesIn({ containers = [], initContainers = [] }: Partial<PodSpec>): readonly string[] {
@@ -12,7 +12,7 @@ function devicesIn({ containers = [], initContainers = [] }: Partial<PodSpec>): 
 const isSame = (key: string) => (one: Toleration) =>
   one.key === key && one.operator === 'Exists' && one.effect === 'NoSchedule' && !one.value;
 
-export const extendedResourceToleration: AdmissionPlugIn = {
+export const extendedResourceToleration: AdmissionPlugin = {
   name: 'ExtendedResourceToleration',
   looksAt: isPodWrite,
   change(request) {

@@ -4,9 +4,9 @@ import { ForbiddenError } from '../../../schemas/errors.js';
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { KeptAnswers } from '../../../runtime/webhooks/kept-answers.js';
+import { ResponseCache } from '../../../runtime/webhooks/response-cache.js';
 import type { PostReview } from '../../../runtime/webhooks/post-json.js';
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 
 const TIMEOUT_MS = 30_000;
 const AUDIT_PREFIX = 'imagepolicywebhook.image-policy.k8s.io/';
@@ -43,8 +43,8 @@ function verdictIn(review: unknown): Verdict {
   };
 }
 
-export function imagePolicyWebhook(rules: ImagePolicy, post: PostReview, clock: Clock): AdmissionPlugIn {
-  const answers = new KeptAnswers<Verdict>(clock);
+export function imagePolicyWebhook(rules: ImagePolicy, post: PostReview, clock: Clock): AdmissionPlugin {
+  const answers = new ResponseCache<Verdict>(clock);
   const ask = async (spec: object): Promise<Verdict> => {
     const question = JSON.stringify(spec);
     const known = answers.get(question);

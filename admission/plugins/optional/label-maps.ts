@@ -4,7 +4,7 @@ import type { Labels } from '../../../schemas/meta/label-selector.js';
 import { labelValue, qualifiedName } from '../../../schemas/meta/names.js';
 
 /** Throws StatusError. */
-export function labelsIn(text: string): Labels {
+export function parseLabels(text: string): Labels {
   if (text === '') return {};
   const pairs = text.split(',').map((one) => one.split('=').map((part) => part.trim()));
   for (const [key = '', value, more] of pairs) {
@@ -16,5 +16,5 @@ export function labelsIn(text: string): Labels {
 }
 
 /** Whether the two have different values for the same label. */
-export const conflict = (a: Labels, b: Labels): boolean =>
+export const haveConflict = (a: Labels, b: Labels): boolean =>
   Object.entries(a).some(([key, value]) => Object.hasOwn(b, key) && b[key] !== value);

@@ -3,13 +3,13 @@
  * zones.
  */
 import { ForbiddenError } from '../../../schemas/errors.js';
-import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
 import { isPodWrite, specOf } from './pods.js';
-import { refusedName } from '../../../runtime/writes/refused-name.js';
+import { nameForDenial } from '../../../runtime/writes/name-for-denial.js';
 
 const HOSTNAME = 'kubernetes.io/hostname';
 
-export const limitPodHardAntiAffinityTopology: AdmissionPlugIn = {
+export const limitPodHardAntiAffinityTopology: AdmissionPlugin = {
   name: 'LimitPodHardAntiAffinityTopology',
   looksAt: isPodWrite,
   letsPass: ({ object }) => !specOf(object).affinity?.podAntiAffinity,
@@ -18,6 +18,6 @@ export const limitPodHardAntiAffinityTopology: AdmissionPlugIn = {
     const other = terms.find(({ topologyKey }) => topologyKey !== HOSTNAME);
     if (!other) return;
     const why = `affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey ${other.topologyKey} but only key ${HOSTNAME} is allowed`;
-    throw new ForbiddenError({ group: '', resource: 'pods', name: refusedName(object) }, why);
+    throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(object) }, why);
   },
 };

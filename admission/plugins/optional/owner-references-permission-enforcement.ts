@@ -9,10 +9,10 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
-import type { Rights } from '../../permissions/process-rights.js';
-import { placeOf } from '../../matching/write-names.js';
-import { refusedName } from '../../../runtime/writes/refused-name.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
+import type { AdmissionAuthorizer } from '../../permissions/process-authorizer.js';
+import { nameAndNamespaceOf } from '../../matching/write-names.js';
+import { nameForDenial } from '../../../runtime/writes/name-for-denial.js';
 
 type Owner = NonNullable<KubeObject['metadata']['ownerReferences']>[number];
 type Asked = Omit<AccessQuestion, 'user' | 'isQuestion'>;
@@ -37,20 +37,21 @@ const finalizing = (group: string, resource: string, name: string, namespace?: s
   name,
 });
 
-const said = ({ reason, error = '<nil>' }: AccessAnswer): string => `${reason}, ${error}`;
+const describeDecision = ({ reason, error = '<nil>' }: AccessAnswer): string => `${reason}, ${error}`;
 
-export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights: Rights): AdmissionPlugIn {
+export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights: AdmissionAuthorizer): AdmissionPlugin {
   async function check(request: AdmissionRequest): Promise<void> {
     const { definition, operation, subresource, originator } = request;
     const { username: name, uid, groups, extra } = originator;
     const asked = async (question: Asked) =>
       rights.authorize({ ...question, user: { name, uid, groups, extra }, isQuestion: true });
-    const place = placeOf(request);
+    const place = nameAndNamespaceOf(request);
     if (operation !== 'CREATE') {
       const { group, version, plural: resource } = definition;
       const at = { namespace: place.namespace, name: place.name };
       const answer = await asked({ verb: 'delete', group, version, resource, subresource, ...at });
-      if (!answer.allowed) refuse(request, `cannot set an ownerRef on a resource you can't delete: ${said(answer)}`);
+      if (!answer.allowed)
+        deny(request, `cannot set an ownerRef on a resource you can't delete: ${describeDecision(answer)}`);
     }
     const blocked = newlyBlocked(request);
     if (blocked.length === 0 || (await asked(finalizing('*', '*', '*'))).allowed) return;
@@ -59,7 +60,7 @@ export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights:
       const answer = await asked(finalizing(group, plural, owner.name, namespaced ? place.namespace : undefined));
       if (answer.allowed) continue;
       const why = "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on";
-      refuse(request, `${why}: ${said(answer)}`);
+      deny(request, `${why}: ${describeDecision(answer)}`);
     }
   }
 
@@ -67,7 +68,7 @@ export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights:
     const found = kinds.kinds.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
     if (found) return found;
     const why = `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}`;
-    return refuse(request, `${why}: no matches for kind "${kind}" in version "${apiVersion}"`);
+    return deny(request, `${why}: no matches for kind "${kind}" in version "${apiVersion}"`);
   }
 
   return {
@@ -79,7 +80,7 @@ export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights:
   };
 }
 
-function refuse({ definition, object }: AdmissionRequest, why: string): never {
+function deny({ definition, object }: AdmissionRequest, why: string): never {
   const { group, plural: resource } = definition;
-  throw new ForbiddenError({ group, resource, name: refusedName(object) }, why);
+  throw new ForbiddenError({ group, resource, name: nameForDenial(object) }, why);
 }

@@ -3,27 +3,27 @@ import type { NodeSelectors } from '../../configuration/node-selectors.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { containsLabels, type Labels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { type KnownObjects, whenThere } from '../../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import { type ObjectLookup, andThen } from '../../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 import { isNewPod } from '../completed-pod.js';
-import { conflict, labelsIn } from './label-maps.js';
+import { haveConflict, parseLabels } from './label-maps.js';
 import { specOf, withSpec } from './pods.js';
-import { refusedName } from '../../../runtime/writes/refused-name.js';
+import { nameForDenial } from '../../../runtime/writes/name-for-denial.js';
 
 const ANNOTATION = 'scheduler.alpha.kubernetes.io/node-selector';
 
-export function podNodeSelector(known: KnownObjects, selectors: NodeSelectors): AdmissionPlugIn {
+export function podNodeSelector(known: ObjectLookup, selectors: NodeSelectors): AdmissionPlugin {
   const wanted = ({ object }: AdmissionRequest) =>
-    whenThere(known.find('namespaces', object?.metadata.namespace ?? ''), (namespace) => {
+    andThen(known.find('namespaces', object?.metadata.namespace ?? ''), (namespace) => {
       const own = namespace?.object.metadata.annotations?.[ANNOTATION];
-      return labelsIn(own ?? selectors['clusterDefaultNodeSelector'] ?? '');
+      return parseLabels(own ?? selectors['clusterDefaultNodeSelector'] ?? '');
     });
 
   function check(object: KubeObject, ofNamespace: Labels): void {
     const own = specOf(object).nodeSelector ?? {};
-    if (conflict(ofNamespace, own))
+    if (haveConflict(ofNamespace, own))
       refuse(object, 'pod node label selector conflicts with its namespace node label selector');
-    const allowed = labelsIn(selectors[object.metadata.namespace ?? ''] ?? '');
+    const allowed = parseLabels(selectors[object.metadata.namespace ?? ''] ?? '');
     if (Object.keys(allowed).length > 0 && !containsLabels(own, allowed))
       refuse(object, 'pod node label selector labels conflict with its namespace whitelist');
   }
@@ -32,18 +32,18 @@ export function podNodeSelector(known: KnownObjects, selectors: NodeSelectors): 
     name: 'PodNodeSelector',
     looksAt: isNewPod,
     change: (request) =>
-      whenThere(wanted(request), (ofNamespace) => {
+      andThen(wanted(request), (ofNamespace) => {
         const own = specOf(request.object).nodeSelector ?? {};
         const all = { ...ofNamespace, ...own };
         const changed = Object.keys(all).length > 0 ? withSpec(request, { nodeSelector: all }) : request.object;
-        if (conflict(ofNamespace, own)) check(request.object!, ofNamespace);
+        if (haveConflict(ofNamespace, own)) check(request.object!, ofNamespace);
         if (changed) check(changed, ofNamespace);
         return changed;
       }),
-    check: (request) => whenThere(wanted(request), (ofNamespace) => check(request.object!, ofNamespace)),
+    check: (request) => andThen(wanted(request), (ofNamespace) => check(request.object!, ofNamespace)),
   };
 }
 
 function refuse(pod: KubeObject, why: string): never {
-  throw new ForbiddenError({ group: '', resource: 'pods', name: refusedName(pod) }, why);
+  throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(pod) }, why);
 }

@@ -6,10 +6,10 @@ import { qosClassOf } from '../../../schemas/kinds/pod/pod-qos.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject, Pod, Toleration } from '../../../schemas/meta/object.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
-import { type KnownObjects, whenThere } from '../../../runtime/writes/known-objects.js';
-import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
+import { type ObjectLookup, andThen } from '../../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
 import { isPodWrite, specOf, withSpec } from './pods.js';
-import { areAllCovered, mergedTolerations } from './toleration-sets.js';
+import { areAllCovered, mergeTolerations } from './toleration-sets.js';
 
 const PREFIX = 'scheduler.alpha.kubernetes.io/';
 
@@ -20,27 +20,27 @@ const MEMORY_PRESSURE: Toleration = {
 };
 
 /** A 500 without a reason, used for both malformed annotations and whitelist conflicts. */
-const mistake = (why: string) => new StatusError(500, '', why);
+const configError = (why: string) => new StatusError(500, '', why);
 
 /** Parses a namespace's annotation. Returns undefined if it is absent, and throws StatusError if it is not a list. */
-function saidBy(namespace: KubeObject | undefined, name: string): readonly Toleration[] | undefined {
+function annotatedTolerations(namespace: KubeObject | undefined, name: string): readonly Toleration[] | undefined {
   const text = namespace?.metadata.annotations?.[`${PREFIX}${name}`];
   if (text === undefined) return undefined;
   const value = text === '' ? [] : parseFast(Buffer.from(text));
   if (Array.isArray(value) && value.every(isJsonObject)) return value as Toleration[];
-  throw mistake(`the namespace annotation ${PREFIX}${name} is not a list of tolerations`);
+  throw configError(`the namespace annotation ${PREFIX}${name} is not a list of tolerations`);
 }
 
-export function podTolerationRestriction(known: KnownObjects, rules: TolerationRules): AdmissionPlugIn {
+export function podTolerationRestriction(known: ObjectLookup, rules: TolerationRules): AdmissionPlugin {
   const namespaceOf = (object: KubeObject | undefined) =>
-    whenThere(known.find('namespaces', object?.metadata.namespace ?? ''), (entry) => entry?.object);
+    andThen(known.find('namespaces', object?.metadata.namespace ?? ''), (entry) => entry?.object);
 
   function check(object: KubeObject | undefined, namespace: KubeObject | undefined): void {
-    const own = saidBy(namespace, 'tolerationsWhitelist');
+    const own = annotatedTolerations(namespace, 'tolerationsWhitelist');
     const allowed = own ?? rules.whitelist;
     if (allowed.length === 0 || areAllCovered(specOf(object).tolerations ?? [], allowed)) return;
     const whose = own ? 'namespace' : 'cluster';
-    throw mistake(
+    throw configError(
       `pod tolerations (possibly merged with namespace default tolerations) conflict with its ${whose} whitelist`,
     );
   }
@@ -49,18 +49,19 @@ export function podTolerationRestriction(known: KnownObjects, rules: TolerationR
     name: 'PodTolerationRestriction',
     looksAt: isPodWrite,
     change: (request) =>
-      whenThere(namespaceOf(request.object), (namespace) => {
+      andThen(namespaceOf(request.object), (namespace) => {
         const { object, operation } = request;
-        const more = operation === 'CREATE' ? (saidBy(namespace, 'defaultTolerations') ?? rules.default) : [];
+        const more =
+          operation === 'CREATE' ? (annotatedTolerations(namespace, 'defaultTolerations') ?? rules.default) : [];
         const isCounted = object !== undefined && qosClassOf(object as Pod) !== 'BestEffort';
         const all = [...more, ...(isCounted ? [MEMORY_PRESSURE] : [])];
         const before = specOf(object).tolerations ?? [];
-        const merged = mergedTolerations(before, all);
+        const merged = mergeTolerations(before, all);
         const changed =
           all.length > 0 && !deepEqual(before, merged) ? withSpec(request, { tolerations: merged }) : object;
         check(changed, namespace);
         return changed;
       }),
-    check: ({ object }) => whenThere(namespaceOf(object), (namespace) => check(object, namespace)),
+    check: ({ object }) => andThen(namespaceOf(object), (namespace) => check(object, namespace)),
   };
 }

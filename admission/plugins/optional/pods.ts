@@ -1,6 +1,6 @@
 /** Helpers shared by the optional pod plugins. */
 import type { Container, KubeObject, Pod, PodSpec } from '../../../schemas/meta/object.js';
-import type { AdmissionRequest, WriteKind } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionRequest, WriteKind } from '../../../runtime/writes/admission-plugin.js';
 import { completePod } from '../completed-pod.js';
 
 /** Matches creates and updates of pods, but not of their subresources. */

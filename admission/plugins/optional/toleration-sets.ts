@@ -17,7 +17,7 @@ function covers(wide: Toleration, narrow: Toleration): boolean {
 }
 
 /** Merges the lists and drops tolerations that others cover. Of equal ones, the first is kept. */
-export function mergedTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
+export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
   const all = [...first, ...second];
   const merged: Toleration[] = [];
   for (const [i, one] of all.entries()) {

@@ -1,5 +1,5 @@
 /** Checks the security-related flags that the cluster was started with. */
-import { isMeant } from '../../../runtime/snapshots/encryption/resource-names.js';
+import { matchesResource } from '../../../runtime/snapshots/encryption/resource-names.js';
 import { encryptionFile } from '../../../server/control-plane/encryption-file.js';
 import { bad, type Finding, warn, ok } from './finding.js';
 import { modeFinding } from './files.js';
@@ -39,7 +39,7 @@ function encryptionFindings(name: string | undefined, start: (...args: string[])
   function secretsFinding(): Finding {
     try {
       const rules = file.parse(file.read());
-      const rule = rules.find(({ resources }) => resources.some((resource) => isMeant('secrets', resource)));
+      const rule = rules.find(({ resources }) => resources.some((resource) => matchesResource('secrets', resource)));
       const [first] = rule?.providers ?? [];
       if (first && first.kind !== 'identity') return ok(about, `Secrets are encrypted with ${first.kind}`);
       return warn(

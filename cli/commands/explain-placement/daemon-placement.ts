@@ -1,6 +1,6 @@
 /** Determines for each node whether a DaemonSet has a pod there, and if not, why. */
 import { daemonTemplate } from '../../../actors/controllers/workloads/daemon-set/daemon-pod.js';
-import { type Place, placesOf } from '../../../actors/controllers/workloads/daemon-set/daemon-places.js';
+import { type NodePods, groupPodsByNode } from '../../../actors/controllers/workloads/daemon-set/daemon-nodes.js';
 import { type PodItem, podsView } from '../../../actors/controllers/pod-view.js';
 import { type NodeItem, nodesView } from '../../../actors/controllers/node-view.js';
 import type { Hurdle, Obstacle } from '../../../schemas/messages/placement.js';
@@ -27,7 +27,7 @@ export interface DaemonPlacement {
 export function daemonPlacement(set: DaemonSet, nodes: readonly Node[], pods: readonly Pod[]): DaemonPlacement {
   const own = pods.filter((pod) => controllerOf(pod)?.uid === set.metadata.uid);
   const template = daemonTemplate(set);
-  const places = placesOf(template, nodes.flatMap(nodeItemOf), own.flatMap(podItemOf));
+  const places = groupPodsByNode(template, nodes.flatMap(nodeItemOf), own.flatMap(podItemOf));
   const [wanted, others] = [places.filter(({ starts }) => starts), places.filter(({ starts }) => !starts)];
   return {
     daemonSet: keyOfObject(set),
@@ -43,7 +43,7 @@ export function daemonPlacement(set: DaemonSet, nodes: readonly Node[], pods: re
 
 const nodeItemOf = (node: Node): NodeItem[] => [nodesView.project(node, node.metadata.name) ?? []].flat();
 const podItemOf = (pod: Pod): PodItem[] => [podsView.project(pod, keyOfObject(pod)) ?? []].flat();
-const namesOf = (places: readonly Place[]) => places.map(({ node }) => node.name);
+const namesOf = (places: readonly NodePods[]) => places.map(({ node }) => node.name);
 
 function waitOf(pod: Pod) {
   const message = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message ?? '';
@@ -61,7 +61,7 @@ function hurdlesOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem):
 }
 
 /** Groups nodes by their hurdles. Sorts by the fewest required changes, then by the most nodes affected. */
-function obstaclesOf(places: readonly Place[], hurdlesAt: (node: NodeItem) => Hurdle[]): Obstacle[] {
+function obstaclesOf(places: readonly NodePods[], hurdlesAt: (node: NodeItem) => Hurdle[]): Obstacle[] {
   const groups = Map.groupBy(places, ({ node }) => JSON.stringify(hurdlesAt(node)));
   const obstacles = [...groups.values()].map((alike) => ({
     hurdles: hurdlesAt(alike[0]!.node),

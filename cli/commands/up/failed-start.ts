@@ -1,7 +1,7 @@
 /** After a failed first start, removes the data directory that it created, so that the next attempt starts clean. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { lockFolder } from '../../../runtime/snapshots/folder-lock.js';
+import { lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
 import { isDataDirectory } from '../../../server/node/data-directory.js';
 
 /** A directory with this log is kept, because the error message for a failed dockerd refers to it. */
@@ -11,7 +11,7 @@ const engineLog = 'dockerd.log';
 export async function removeUnusedDataDirectory(dataFolder: string): Promise<void> {
   if (!existsSync(dataFolder) || isDataDirectory(dataFolder) || readdirSync(dataFolder).includes(engineLog)) return;
   const store = path.join(dataFolder, 'store');
-  const lock = existsSync(store) ? await lockFolder(store).catch(() => undefined) : { release: () => {} };
+  const lock = existsSync(store) ? await lockDirectory(store).catch(() => undefined) : { release: () => {} };
   if (!lock) return;
   rmSync(dataFolder, { recursive: true, force: true });
   lock.release();

@@ -7,7 +7,7 @@ const PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const isPath = new RegExp(`^${PATH}$`);
 
 /** Returns why a key is not a domain-prefixed path, or undefined if it is one. */
-function whyNoPath(key: string): string | undefined {
+function validateExtraKey(key: string): string | undefined {
   const wrong = (value: string, why: string) => `extra.key: Invalid value: ${quoted(value)}: ${why}`;
   const slash = key.indexOf('/');
   const [host, path] = [key.slice(0, slash), key.slice(slash + 1)];
@@ -18,10 +18,10 @@ function whyNoPath(key: string): string | undefined {
 }
 
 /** Returns Kubernetes' message for the first invalid entry, or undefined if all are valid. */
-export function whyNoExtra(extra: NonNullable<User['extra']>): string | undefined {
+export function validateExtra(extra: NonNullable<User['extra']>): string | undefined {
   for (const [key, values] of Object.entries(extra)) {
     if (key === '') return 'impersonating the empty string key in extra is not allowed';
-    const why = whyNoPath(key);
+    const why = validateExtraKey(key);
     if (why !== undefined) return `impersonating an invalid key in extra is not allowed: ${why}`;
     if (key !== key.toLowerCase()) return `impersonating a non-lowercase key in extra is not allowed: ${quoted(key)}`;
     if (values.length === 0) return 'impersonating empty values in extra is not allowed';

@@ -5,9 +5,9 @@
  */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import type { AccessAttributes, AccessDecision, Authorizer } from '../authorizer.js';
-import { refusal } from '../refusal.js';
+import { denialError } from '../denial-error.js';
 import { accountGroups, type User } from '../user.js';
-import { whyNoExtra } from './extra-rules.js';
+import { validateExtra } from './extra-rules.js';
 import { accountOf, ASSOCIATED_NODE, type Mode, MODES, nodeOf } from './modes.js';
 
 export interface Impersonated {
@@ -26,7 +26,7 @@ const MANY = 4;
  * `asked` holds the request's attributes, with the original user. If no mode allows the impersonation, throws the
  * ForbiddenError of the first mode that applies to `wanted`.
  */
-export async function impersonated(
+export async function authorizeImpersonation(
   wanted: User,
   asked: AccessAttributes,
   authorizer: Pick<Authorizer, 'authorize'>,
@@ -88,7 +88,7 @@ class Attempt {
   async #mayHaveGroups(groups: readonly string[]): Promise<void> {
     if (this.mode) {
       const refuse = (name: string, what: string) =>
-        this.#refuse(thing('groups', name), `impersonating the ${what} group is not allowed`);
+        this.#deny(thing('groups', name), `impersonating the ${what} group is not allowed`);
       if (groups.includes('')) refuse('', 'empty string');
       if (groups.includes('system:masters')) refuse('system:masters', 'system:masters');
       if (groups.length >= MANY && (await this.#is(thing('groups', '*')))) return;
@@ -101,8 +101,8 @@ class Attempt {
       values.map((value) => ({ ...thing('userextras', value, key), isAttribute: true })),
     );
     if (this.mode) {
-      const why = whyNoExtra(extra);
-      if (why !== undefined) this.#refuse(thing('userextras', ''), why);
+      const why = validateExtra(extra);
+      if (why !== undefined) this.#deny(thing('userextras', ''), why);
       if (all.length >= MANY && (await this.#is(thing('userextras', '*', '*')))) return;
     }
     for (const one of all) await this.#mayBe(one);
@@ -124,11 +124,11 @@ class Attempt {
 
   async #need(attributes: AccessAttributes): Promise<void> {
     const decision: AccessDecision = await this.authorizer.authorize(attributes);
-    if (!decision.allowed) throw refusal(decision, attributes);
+    if (!decision.allowed) throw denialError(decision, attributes);
   }
 
-  #refuse(one: Asked, reason: string): never {
-    throw refusal({ allowed: false, reason }, this.#attributes(one));
+  #deny(one: Asked, reason: string): never {
+    throw denialError({ allowed: false, reason }, this.#attributes(one));
   }
 }
 

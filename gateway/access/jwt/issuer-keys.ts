@@ -12,8 +12,8 @@ const ASKED_EVERY_MS = 10_000;
 
 export class IssuerKeys {
   #keys: readonly IssuerKey[] = [];
-  #asked: Promise<void> | undefined;
-  #askedMs = 0;
+  #fetching: Promise<void> | undefined;
+  #fetchedMs = 0;
 
   constructor(
     private readonly rules: Pick<TokenIssuerRules, 'url' | 'discoveryUrl' | 'caPem'>,
@@ -31,10 +31,10 @@ export class IssuerKeys {
   /** Fetches the keys, at most once in ten seconds. Rejects if the issuer is unreachable or its response is invalid. */
   ask(): Promise<void> {
     const now = this.clock.monotonic();
-    if (this.#asked && now - this.#askedMs < ASKED_EVERY_MS) return this.#asked;
-    this.#askedMs = now;
-    this.#asked = this.#fetch();
-    return this.#asked;
+    if (this.#fetching && now - this.#fetchedMs < ASKED_EVERY_MS) return this.#fetching;
+    this.#fetchedMs = now;
+    this.#fetching = this.#fetch();
+    return this.#fetching;
   }
 
   #isSigned(token: WebToken): boolean {

@@ -29,7 +29,7 @@ function decoded(part: string): JsonObject | undefined {
 }
 
 /** Returns undefined for a malformed token. Do not trust the content before the signature has been verified. */
-export function webToken(text: string): WebToken | undefined {
+export function parseWebToken(text: string): WebToken | undefined {
   const [head = '', body = '', signature, ...more] = text.split('.');
   const [header, claims] = [decoded(head), decoded(body)];
   if (!signature || more.length > 0 || !header || !claims) return undefined;

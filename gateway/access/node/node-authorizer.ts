@@ -7,18 +7,18 @@ import { nodeOfUser } from '../../../schemas/kinds/access/node-user.js';
 import { rulesOfRole } from '../../../schemas/kinds/access/default-roles.js';
 import { keyOf } from '../../../schemas/meta/object.js';
 import type { AccessAttributes, AccessDecision, Authorizer } from '../authorizer.js';
-import { CompiledRights } from '../rbac/compiled-rights.js';
+import { CompiledPermissions } from '../rbac/compiled-permissions.js';
 import { NodeRelations } from './node-relations.js';
 import { NODE_RULES, type NodeRuling } from './node-rules.js';
 
 const ALLOWED: AccessDecision = Object.freeze({ allowed: true, reason: '' });
 const ROLE = 'system:node';
 
-const refused = (reason: string): AccessDecision => ({ allowed: false, reason });
+const denied = (reason: string): AccessDecision => ({ allowed: false, reason });
 
 export class NodeAuthorizer implements Pick<Authorizer, 'authorize'> {
   readonly #relations: NodeRelations;
-  #common: CompiledRights | undefined;
+  #common: CompiledPermissions | undefined;
 
   /** Opens no views yet: each is opened when a node first needs it. */
   constructor(views: Views) {
@@ -28,25 +28,25 @@ export class NodeAuthorizer implements Pick<Authorizer, 'authorize'> {
   authorize(asked: AccessAttributes): AccessDecision | Promise<AccessDecision> {
     const { user, group, resource, path } = asked;
     const node = nodeOfUser(user.name, user.groups);
-    if (!node) return refused(`unknown node for user ${JSON.stringify(user.name)}`);
+    if (!node) return denied(`unknown node for user ${JSON.stringify(user.name)}`);
     const rule = path === undefined ? NODE_RULES.get(`${group}/${resource}`) : undefined;
     if (rule) return this.#decided(rule(asked, node), asked, node);
-    return this.#commonRights().allowing(asked) ? ALLOWED : refused('');
+    return this.#commonPermissions().allowing(asked) ? ALLOWED : denied('');
   }
 
   #decided(ruling: NodeRuling, asked: AccessAttributes, node: string): AccessDecision | Promise<AccessDecision> {
     if (ruling === true) return ALLOWED;
-    if (typeof ruling === 'string') return refused(ruling);
-    if (!asked.name) return refused('No Object name found');
+    if (typeof ruling === 'string') return denied(ruling);
+    if (!asked.name) return denied('No Object name found');
     const decided = (isRelated: boolean) =>
-      isRelated ? ALLOWED : refused(`no relationship found between node '${node}' and this object`);
+      isRelated ? ALLOWED : denied(`no relationship found between node '${node}' and this object`);
     const found = this.#relations.has(node, ruling.related, keyOf(asked.namespace, asked.name));
     return found instanceof Promise ? found.then(decided) : decided(found);
   }
 
   /** Uses Kubernetes' default `system:node` rules, regardless of edits to the cluster's copy of that role. */
-  #commonRights(): CompiledRights {
-    this.#common ??= new CompiledRights({ grants: [{ rules: rulesOfRole(ROLE), source: ROLE }], errors: [] });
+  #commonPermissions(): CompiledPermissions {
+    this.#common ??= new CompiledPermissions({ grants: [{ rules: rulesOfRole(ROLE), source: ROLE }], errors: [] });
     return this.#common;
   }
 }

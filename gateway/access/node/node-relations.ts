@@ -3,7 +3,7 @@
  * The views are opened on first use.
  */
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
-import { LateView } from './late-view.js';
+import { LazyView } from './lazy-view.js';
 import { MIRROR } from '../../../schemas/kinds/pod/pod-annotations.js';
 import { podReferences } from '../../../schemas/kinds/pod/pod-references.js';
 import { volumeSecrets } from '../../../schemas/kinds/storage/volume-secrets.js';
@@ -59,10 +59,10 @@ export type RelatedKind =
   | 'VolumeAttachment';
 
 export class NodeRelations {
-  readonly #pods = new LateView(PODS);
-  readonly #volumes = new LateView(VOLUMES);
-  readonly #attachments = new LateView(ATTACHMENTS);
-  readonly #slices = new LateView(SLICES);
+  readonly #pods = new LazyView(PODS);
+  readonly #volumes = new LazyView(VOLUMES);
+  readonly #attachments = new LazyView(ATTACHMENTS);
+  readonly #slices = new LazyView(SLICES);
 
   constructor(private readonly views: Views) {}
 

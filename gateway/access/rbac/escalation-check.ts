@@ -3,14 +3,14 @@
  * the role.
  */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { RBAC_GROUP } from '../../../schemas/kinds/access/role.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { User } from '../user.js';
-import { isMaster, type RbacAuthorizer } from './rbac-authorizer.js';
-import { EVERYTHING, whyMore } from './rights-not-held.js';
+import { isSuperuser, type RbacAuthorizer } from './rbac-authorizer.js';
+import { EVERYTHING, findEscalation } from './missing-permissions.js';
 
 const aggregates = (role: KubeObject | undefined): boolean =>
   (role?.['aggregationRule']?.clusterRoleSelectors?.length ?? 0) > 0;
@@ -25,18 +25,18 @@ function changesOnlyTies(object: KubeObject, oldObject: KubeObject): boolean {
   return deepEqual({ ...object, metadata }, oldObject);
 }
 
-export class EscalationCheck implements AdmissionPlugIn {
+export class EscalationCheck implements AdmissionPlugin {
   readonly name = 'RoleEscalation';
 
   constructor(private readonly authorizer: RbacAuthorizer) {}
 
-  looksAt({ definition, operation, subresource }: Parameters<AdmissionPlugIn['looksAt']>[0]): boolean {
+  looksAt({ definition, operation, subresource }: Parameters<AdmissionPlugin['looksAt']>[0]): boolean {
     return definition.group === RBAC_GROUP && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE');
   }
 
   check(request: AdmissionRequest): void {
     const { object, oldObject, originator } = request;
-    if (!object || isMaster(originator)) return;
+    if (!object || isSuperuser(originator)) return;
     if (oldObject && changesOnlyTies(object, oldObject)) return;
     const { username: name, uid, groups, extra } = originator;
     const user = { name, uid, groups, extra };
@@ -49,16 +49,16 @@ export class EscalationCheck implements AdmissionPlugIn {
     const { namespace, name } = role.metadata;
     const isNew = request.operation === 'CREATE'; // A create request is authorized without a name.
     if (this.#may(user, 'escalate', plural, namespace, isNew ? undefined : name)) return;
-    this.#refuseMore(request, role, user, role['rules'] ?? []);
+    this.#denyEscalation(request, role, user, role['rules'] ?? []);
     if (!aggregates(role) && !aggregates(request.oldObject)) return;
     const why = 'must have cluster-admin privileges to use the aggregationRule';
-    this.#refuseMore(request, role, user, EVERYTHING, why);
+    this.#denyEscalation(request, role, user, EVERYTHING, why);
   }
 
   #checkBinding(request: AdmissionRequest, binding: KubeObject, user: User): void {
     const { roleRef, metadata } = binding;
     if (this.#may(user, 'bind', `${roleRef.kind.toLowerCase()}s`, metadata.namespace, roleRef.name)) return;
-    this.#refuseMore(request, binding, user, this.authorizer.roles.rulesOf(roleRef, metadata.namespace));
+    this.#denyEscalation(request, binding, user, this.authorizer.roles.rulesOf(roleRef, metadata.namespace));
   }
 
   #may(user: User, verb: string, resource: string, namespace: string | undefined, name: string | undefined): boolean {
@@ -66,14 +66,14 @@ export class EscalationCheck implements AdmissionPlugIn {
     return this.authorizer.authorize({ user, verb, group: RBAC_GROUP, version: '*', resource, ...place }).allowed;
   }
 
-  #refuseMore(
+  #denyEscalation(
     { definition: { group, plural } }: AdmissionRequest,
     { metadata: { namespace, name } }: KubeObject,
     user: User,
     rules: readonly IPolicyRule[],
     why?: string,
   ): void {
-    const more = whyMore(user, rules, this.authorizer.heldBy(user, namespace));
+    const more = findEscalation(user, rules, this.authorizer.heldBy(user, namespace));
     if (more !== undefined) throw new ForbiddenError({ group, resource: plural, name }, why ?? more);
   }
 }

@@ -7,12 +7,12 @@ import { ServiceUnavailableError } from '../../../schemas/errors.js';
 import type { AccessAttributes, AccessDecision, AccessRules, Authorizer } from '../authorizer.js';
 import type { User } from '../user.js';
 import { BoundRoles } from './bound-roles.js';
-import { CompiledRights, joined } from './compiled-rights.js';
+import { CompiledPermissions, joinErrors } from './compiled-permissions.js';
 
-interface UserRights {
+interface UserPermissions {
   readonly version: number;
-  readonly everywhere: CompiledRights;
-  readonly byNamespace: Map<string, CompiledRights>;
+  readonly everywhere: CompiledPermissions;
+  readonly byNamespace: Map<string, CompiledPermissions>;
 }
 
 /** Bounds the cache, whose keys the client controls. */
@@ -21,10 +21,10 @@ const namespacesRememberedMax = 256;
 const MASTER: AccessDecision = Object.freeze({ allowed: true, reason: '' });
 const REFUSED: AccessDecision = Object.freeze({ allowed: false, reason: '' });
 
-export const isMaster = ({ groups }: Pick<User, 'groups'>): boolean => groups.includes('system:masters');
+export const isSuperuser = ({ groups }: Pick<User, 'groups'>): boolean => groups.includes('system:masters');
 
 export class RbacAuthorizer implements Authorizer {
-  readonly #users = new WeakMap<User, UserRights>();
+  readonly #users = new WeakMap<User, UserPermissions>();
   #roles: BoundRoles | undefined;
 
   /**
@@ -42,13 +42,13 @@ export class RbacAuthorizer implements Authorizer {
 
   authorize(attributes: AccessAttributes): AccessDecision {
     const { user, namespace } = attributes;
-    if (isMaster(user)) return MASTER;
-    const { everywhere, byNamespace } = this.#rightsOf(user);
+    if (isSuperuser(user)) return MASTER;
+    const { everywhere, byNamespace } = this.#permissionsOf(user);
     const decision = everywhere.allowing(attributes);
     if (decision) return decision;
-    if (!namespace) return refused(everywhere.errors);
-    const there = this.#rightsIn(namespace, user, byNamespace);
-    return there.allowing(attributes) ?? refused([...everywhere.errors, ...there.errors]);
+    if (!namespace) return denied(everywhere.errors);
+    const there = this.#permissionsIn(namespace, user, byNamespace);
+    return there.allowing(attributes) ?? denied([...everywhere.errors, ...there.errors]);
   }
 
   rulesFor(user: User, namespace: string): AccessRules {
@@ -61,37 +61,37 @@ export class RbacAuthorizer implements Authorizer {
         nonResourceURLs?.length ? { verbs, nonResourceURLs } : [],
       ),
       incomplete: false,
-      ...(errors.length > 0 ? { evaluationError: joined(errors) } : {}),
+      ...(errors.length > 0 ? { evaluationError: joinErrors(errors) } : {}),
     };
   }
 
   /** Returns the user's cluster-wide rules, plus those in `namespace` if it is given. */
-  heldBy(user: User, namespace: string | undefined): Pick<CompiledRights, 'rules' | 'errors'> {
-    const { everywhere, byNamespace } = this.#rightsOf(user);
+  heldBy(user: User, namespace: string | undefined): Pick<CompiledPermissions, 'rules' | 'errors'> {
+    const { everywhere, byNamespace } = this.#permissionsOf(user);
     if (!namespace) return everywhere;
-    const there = this.#rightsIn(namespace, user, byNamespace);
+    const there = this.#permissionsIn(namespace, user, byNamespace);
     return { rules: [...everywhere.rules, ...there.rules], errors: [...everywhere.errors, ...there.errors] };
   }
 
-  #rightsOf(user: User): UserRights {
+  #permissionsOf(user: User): UserPermissions {
     const { version } = this.roles;
     const known = this.#users.get(user);
     if (known?.version === version) return known;
-    const everywhere = new CompiledRights(this.roles.grantsOf(user, undefined));
-    const rights = { version, everywhere, byNamespace: new Map<string, CompiledRights>() };
+    const everywhere = new CompiledPermissions(this.roles.grantsOf(user, undefined));
+    const rights = { version, everywhere, byNamespace: new Map<string, CompiledPermissions>() };
     this.#users.set(user, rights);
     return rights;
   }
 
-  #rightsIn(namespace: string, user: User, known: Map<string, CompiledRights>): CompiledRights {
+  #permissionsIn(namespace: string, user: User, known: Map<string, CompiledPermissions>): CompiledPermissions {
     let rights = known.get(namespace);
     if (rights) return rights;
     if (known.size >= namespacesRememberedMax) known.clear();
-    rights = new CompiledRights(this.roles.grantsOf(user, namespace));
+    rights = new CompiledPermissions(this.roles.grantsOf(user, namespace));
     known.set(namespace, rights);
     return rights;
   }
 }
 
-const refused = (errors: readonly string[]): AccessDecision =>
-  errors.length === 0 ? REFUSED : { allowed: false, reason: `RBAC: ${joined(errors)}` };
+const denied = (errors: readonly string[]): AccessDecision =>
+  errors.length === 0 ? REFUSED : { allowed: false, reason: `RBAC: ${joinErrors(errors)}` };

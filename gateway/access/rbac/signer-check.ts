@@ -2,7 +2,7 @@
  * The CertificateApproval and CertificateSigning admission plugins. Approving or signing a CertificateSigningRequest
  * requires a permission for its signer, in addition to the one for the subresource.
  */
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { certificateSigningRequest } from '../../../schemas/kinds/access/certificate-signing-request.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -14,23 +14,23 @@ const { type, group, plural } = certificateSigningRequest;
 const VERBS: Readonly<Record<string, string>> = { approval: 'approve', status: 'sign' };
 
 /** A status update that changes neither the certificate nor the conditions needs no permission to sign. */
-const saysNothing = ({ object, oldObject }: AdmissionRequest): boolean =>
+const needsNoCheck = ({ object, oldObject }: AdmissionRequest): boolean =>
   object?.['status']?.certificate === oldObject?.['status']?.certificate &&
   deepEqual(object?.['status']?.conditions ?? [], oldObject?.['status']?.conditions ?? []);
 
-export class SignerCheck implements AdmissionPlugIn {
+export class SignerCheck implements AdmissionPlugin {
   readonly name = 'CertificateSigners';
 
   constructor(private readonly authorizer: Pick<Authorizer, 'authorize'>) {}
 
-  looksAt({ definition, operation, subresource }: Parameters<AdmissionPlugIn['looksAt']>[0]): boolean {
+  looksAt({ definition, operation, subresource }: Parameters<AdmissionPlugin['looksAt']>[0]): boolean {
     return definition.type === type && operation === 'UPDATE' && VERBS[subresource] !== undefined;
   }
 
   async check(request: AdmissionRequest): Promise<void> {
     const { subresource, key: name } = request;
     const verb = VERBS[subresource]!;
-    if (verb === 'sign' && saysNothing(request)) return;
+    if (verb === 'sign' && needsNoCheck(request)) return;
     // The stored signer is the one that will act, whatever signer the update specifies.
     const signer: string = request.oldObject?.['spec']?.signerName ?? '';
     if ((await this.#may(request, verb, signer)) || (await this.#may(request, verb, `${signer.split('/', 1)[0]}/*`)))

@@ -2,28 +2,28 @@
  * Allows only users with cluster-admin privileges to turn off access enforcement. The switch is stored on a namespace,
  * so permission to update namespaces would otherwise be enough.
  */
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js';
-import { isMaster, type RbacAuthorizer } from './rbac-authorizer.js';
-import { EVERYTHING, whyMore } from './rights-not-held.js';
+import { isSuperuser, type RbacAuthorizer } from './rbac-authorizer.js';
+import { EVERYTHING, findEscalation } from './missing-permissions.js';
 
-export class SwitchGuard implements AdmissionPlugIn {
+export class SwitchGuard implements AdmissionPlugin {
   readonly name = 'AccessSwitch';
 
   constructor(private readonly authorizer: RbacAuthorizer) {}
 
   /** Includes subresources, because they can change annotations too. */
-  looksAt({ definition, operation }: Parameters<AdmissionPlugIn['looksAt']>[0]): boolean {
+  looksAt({ definition, operation }: Parameters<AdmissionPlugin['looksAt']>[0]): boolean {
     return definition.type === 'namespaces' && operation === 'UPDATE';
   }
 
   check({ key, object, oldObject, originator }: AdmissionRequest): void {
     if (key !== ENFORCED.namespace || !isEnforced(oldObject) || isEnforced(object)) return;
-    if (originator.class === 'system' || isMaster(originator)) return;
+    if (originator.class === 'system' || isSuperuser(originator)) return;
     const { username: name, groups } = originator;
     const user = { name, groups };
-    if (whyMore(user, EVERYTHING, this.authorizer.heldBy(user, undefined)) === undefined) return;
+    if (findEscalation(user, EVERYTHING, this.authorizer.heldBy(user, undefined)) === undefined) return;
     const why = `user "${name}" must have cluster-admin privileges to disable the enforcement of access rules`;
     throw new ForbiddenError({ group: '', resource: 'namespaces', name: key }, why);
   }

@@ -29,7 +29,7 @@ export interface HostName {
 const ARCHITECTURES: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm' };
 
 /** Whether the kernel supports recursive read-only mounts (Linux 5.12 and later). */
-function isNewer(kernel: string): boolean {
+function supportsRecursiveReadOnly(kernel: string): boolean {
   const [major = 0, minor = 0] = kernel.split('.').map(Number);
   return major > 5 || (major === 5 && minor >= 12);
 }
@@ -38,24 +38,24 @@ function isNewer(kernel: string): boolean {
 const CONTAINERD = { address: '/run/containerd/containerd.sock', folder: '/var/lib/containerd' };
 
 /** The engine may run on another machine, as with Docker Desktop. */
-const isHere = (info: DockerInfo, here: HostName | undefined): boolean =>
+const isLocal = (info: DockerInfo, here: HostName | undefined): boolean =>
   info.Name === here?.name && info.KernelVersion === here?.kernel;
 
 /**
  * Returns the directory in which the engine has a subdirectory per container, or undefined if it is on another machine.
  */
-export const logFolderOf = (info: DockerInfo, here: HostName): string | undefined =>
-  isHere(info, here) && info.DockerRootDir ? `${info.DockerRootDir}/containers` : undefined;
+export const logDirectoryOf = (info: DockerInfo, here: HostName): string | undefined =>
+  isLocal(info, here) && info.DockerRootDir ? `${info.DockerRootDir}/containers` : undefined;
 
-function imageFolderOf(info: DockerInfo, here: HostName | undefined): string | undefined {
-  if (!isHere(info, here)) return undefined;
+function imageDirectoryOf(info: DockerInfo, here: HostName | undefined): string | undefined {
+  if (!isLocal(info, here)) return undefined;
   const isContainerds = info.DriverStatus?.some(([, value]) => value.startsWith('io.containerd.snapshotter'));
   return isContainerds && info.Containerd?.Address === CONTAINERD.address ? CONTAINERD.folder : info.DockerRootDir;
 }
 
 /** The architecture uses Go's spelling (`amd64`), which is what nodes report. */
 export function runtimeInfo(info: DockerInfo, here?: HostName): RuntimeInfo {
-  const imageFolder = imageFolderOf(info, here);
+  const imageFolder = imageDirectoryOf(info, here);
   return {
     name: 'docker',
     version: info.ServerVersion,
@@ -67,7 +67,8 @@ export function runtimeInfo(info: DockerInfo, here?: HostName): RuntimeInfo {
     memoryBytes: info.MemTotal,
     cgroupDriver: info.CgroupDriver === 'systemd' || info.CgroupDriver === 'cgroupfs' ? info.CgroupDriver : 'none',
     cgroupVersion: info.CgroupVersion === '2' ? 2 : 1,
-    hasRecursiveReadOnly: Number.parseInt(info.ServerVersion, 10) >= 25 && isNewer(info.KernelVersion),
+    hasRecursiveReadOnly:
+      Number.parseInt(info.ServerVersion, 10) >= 25 && supportsRecursiveReadOnly(info.KernelVersion),
     hasAppArmor: info.SecurityOptions?.some((option) => option.includes('name=apparmor')) ?? false,
     ...(imageFolder === undefined ? {} : { imageFolder }),
   };

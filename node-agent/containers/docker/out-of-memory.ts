@@ -31,7 +31,7 @@ export class OutOfMemory {
     try {
       const found = await this.engine.find((docker) => docker.getContainer(id).inspect());
       const parent = found?.HostConfig.CgroupParent;
-      if (found?.State.Running && (!parent || (await this.#hasLost(containerFolder(parent, id)))))
+      if (found?.State.Running && (!parent || (await this.#wasOomKilled(containerFolder(parent, id)))))
         await this.stopper.stop(id, 0);
     } catch {
       // Docker is unavailable.
@@ -39,7 +39,7 @@ export class OutOfMemory {
   }
 
   /** Whether a process of this container was killed. Assumed if the cgroup is on another machine. */
-  async #hasLost(folder: string): Promise<boolean> {
+  async #wasOomKilled(folder: string): Promise<boolean> {
     for (let poll = 0; poll < POLLS_MAX; poll++) {
       const text = await this.#read('memory', folder, 'memory.oom_control').catch(() =>
         this.#read('', folder, 'memory.events').catch(() => undefined),

@@ -74,17 +74,17 @@ async function dialFirst(hosts: readonly string[], port: number, clock: Clock): 
  */
 async function dialInside(pid: number, port: number, startAsRoot?: StartAsRoot): Promise<Duplex> {
   const command = ['nsenter', '-t', String(pid), '-n', process.execPath, '-e', HELPER, String(port)];
-  return joined(startAsRoot ? await startAsRoot(command) : await started(command));
+  return awaitHelperConnection(startAsRoot ? await startAsRoot(command) : await spawnHelper(command));
 }
 
-async function started([program = '', ...args]: readonly string[]): Promise<RootProcess> {
+async function spawnHelper([program = '', ...args]: readonly string[]): Promise<RootProcess> {
   const helper = spawn(program, args, { stdio: 'pipe', env: {} });
   await once(helper, 'spawn');
   return helper;
 }
 
 /** Resolves with the helper's stdio as a stream once it has connected. */
-function joined(helper: RootProcess): Promise<Duplex> {
+function awaitHelperConnection(helper: RootProcess): Promise<Duplex> {
   const { stdin, stdout, stderr } = helper;
   return new Promise((resolve, reject) => {
     let said = '';
@@ -112,14 +112,14 @@ export async function dialSandbox(
   try {
     return await dialFirst(hosts, port, clock);
   } catch (outside) {
-    if (target.hostNetwork) throw refused(port, outside);
+    if (target.hostNetwork) throw connectError(port, outside);
     return dialInside(target.pid, port, startAsRoot).catch((inside: unknown) => {
-      throw refused(port, (inside as NodeJS.ErrnoException).code === 'ENOENT' ? outside : inside);
+      throw connectError(port, (inside as NodeJS.ErrnoException).code === 'ENOENT' ? outside : inside);
     });
   }
 }
 
-function refused(port: number, why: unknown): RuntimeError {
+function connectError(port: number, why: unknown): RuntimeError {
   return new RuntimeError(
     'start-failed',
     `failed to connect to localhost:${port} inside namespace: ${(why as Error).message}`,

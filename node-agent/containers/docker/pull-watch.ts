@@ -12,7 +12,7 @@ export interface PullProgress {
 
 export class PullWatch {
   /** The monotonic time at which any pull last reported progress. */
-  #heardMs = 0;
+  #lastProgressMs = 0;
 
   constructor(private readonly clock: Clock) {}
 
@@ -21,12 +21,12 @@ export class PullWatch {
     const queued = new Map<string, string>();
     let timer: Timer;
     const wait = () => {
-      timer = this.clock.after(PULL_SILENCE_MS, () => (this.#isInTurn(queued) ? stalled() : wait()));
+      timer = this.clock.after(PULL_SILENCE_MS, () => (this.#isActive(queued) ? stalled() : wait()));
     };
     wait();
     return {
       heard: ({ id, status = '' }) => {
-        this.#heardMs = this.clock.monotonic();
+        this.#lastProgressMs = this.clock.monotonic();
         if (id !== undefined && /^(Waiting|Pulling fs layer)$/.test(status)) queued.set(id, status);
         else if (id !== undefined) queued.delete(id);
         timer.cancel();
@@ -40,8 +40,8 @@ export class PullWatch {
    * Whether the pull is active rather than queued. Not every engine reports waiting layers; a layer then counts as
    * queued while other pulls make progress.
    */
-  #isInTurn(queued: ReadonlyMap<string, string>): boolean {
+  #isActive(queued: ReadonlyMap<string, string>): boolean {
     if ([...queued.values()].includes('Waiting')) return false;
-    return queued.size === 0 || this.clock.monotonic() - this.#heardMs >= PULL_SILENCE_MS;
+    return queued.size === 0 || this.clock.monotonic() - this.#lastProgressMs >= PULL_SILENCE_MS;
   }
 }

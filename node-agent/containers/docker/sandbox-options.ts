@@ -23,7 +23,7 @@ function dnsOptions(dns: SandboxSpec['dns']) {
 }
 
 /** The node-specific inputs for creating a sandbox. */
-export interface SandboxSurroundings {
+export interface SandboxEnvironment {
   /** The pause image. */
   readonly image: string;
   /** The Docker network for pods that do not use the host network. */
@@ -45,7 +45,7 @@ const IPV6_ON = { 'net.ipv6.conf.all.disable_ipv6': '0', 'net.ipv6.conf.default.
 export function sandboxOptions(
   spec: SandboxSpec,
   owner: Owner,
-  { image, network, oomScoreAdjMin, address, secondAddress, hasIpv6 }: SandboxSurroundings,
+  { image, network, oomScoreAdjMin, address, secondAddress, hasIpv6 }: SandboxEnvironment,
 ): ContainerCreateOptions {
   const ports = portOptions(spec.hostNetwork || address ? [] : spec.ports);
   return {

@@ -12,7 +12,7 @@ import { type Labels, labels, type Owner, podOf, sandboxNameOf } from './identit
 import { DEFAULT_NETWORK, ensureNetwork } from './network.js';
 import { lowestOomScoreAdj } from './oom-score.js';
 import { ensurePauseImage, PAUSE_IMAGE } from './pause-image.js';
-import { isLeftToUs } from '../../cgroups/pod-cgroup.js';
+import { needsCgroupRemoval } from '../../cgroups/pod-cgroup.js';
 import { removeForcibly } from './remove.js';
 import { sandboxOptions } from './sandbox-options.js';
 
@@ -193,7 +193,7 @@ export class DockerSandboxes {
     this.interfaces?.release(id);
     this.known.delete(id);
     const parent = found?.HostConfig.CgroupParent;
-    if (isLeftToUs(parent)) await this.asRoot({ kind: 'cgroup', parent }).catch(() => {});
+    if (needsCgroupRemoval(parent)) await this.asRoot({ kind: 'cgroup', parent }).catch(() => {});
   }
 
   /** The lowest oom_score_adj that Docker can set on this machine. */

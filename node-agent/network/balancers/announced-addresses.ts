@@ -9,19 +9,19 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
-import type { HeardFeed } from '../../feeds/heard-feed.js';
-import type { HeardFeeds } from '../../feeds/heard-feeds.js';
+import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
+import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
 
 export interface AnnouncingParts {
-  readonly feeds: Pick<HeardFeeds, 'hear' | 'onAnswered'>;
+  readonly feeds: Pick<FeedSubscriptions, 'hear' | 'onAnswered'>;
   readonly place: { readonly node: string; readonly addresses: readonly string[] };
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 export class AnnouncedAddresses {
-  readonly #services: HeardFeed<ServiceItem>;
+  readonly #services: SubscribedFeed<ServiceItem>;
   /** Address → its interface. */
   readonly #held = new Map<string, string>();
   /** Address → when it was assigned to this node. */

@@ -14,8 +14,8 @@ import {
   WIREGUARD_ANNOTATION,
 } from '../../../schemas/addresses/pod-ranges.js';
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.js';
-import type { HeardFeed } from '../../feeds/heard-feed.js';
-import type { HeardFeeds } from '../../feeds/heard-feeds.js';
+import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
+import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { hasIpv6 } from '../ipv6-machine.js';
 import { runProgram } from '../machine-program.js';
 import { assertMachineFits, NodeNetwork, type NodeNetworkOptions, NoNetworkError } from '../node-network.js';
@@ -55,7 +55,7 @@ export interface ClusterNetworkOptions extends NodeNetworkOptions {
 }
 
 interface Followed {
-  readonly feeds: HeardFeeds;
+  readonly feeds: FeedSubscriptions;
   readonly node: string;
   readonly placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodeNetworkContext>;
 }
@@ -69,8 +69,8 @@ export class ClusterNetwork {
   #isInForce = false;
   #paths: PodPaths | undefined;
   #followed: Followed | undefined;
-  #ranges: HeardFeed<PodRangeItem> | undefined;
-  #services: HeardFeed<string> | undefined;
+  #ranges: SubscribedFeed<PodRangeItem> | undefined;
+  #services: SubscribedFeed<string> | undefined;
   #working: Promise<void> = Promise.resolve();
   #again: Timer | undefined;
   #failure: string | undefined;
@@ -114,7 +114,7 @@ export class ClusterNetwork {
   readonly told: NodeNetwork['told'] = async (question) => this.#network?.told(question);
 
   /** Starts synchronizing Service rules and routes to other nodes' pods with the control plane. */
-  async follow(feeds: HeardFeeds, node: string, placeOf: Followed['placeOf']): Promise<void> {
+  async follow(feeds: FeedSubscriptions, node: string, placeOf: Followed['placeOf']): Promise<void> {
     this.#followed = { feeds, node, placeOf };
     [this.#ranges, this.#services] = [feeds.hear(podRangesFeed), feeds.hear(serviceRangeFeed)];
     await this.#followServices();

@@ -5,7 +5,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { policyFeed } from '../../../networking/policies/policy-feed.js';
-import type { HeardFeeds } from '../../feeds/heard-feeds.js';
+import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { PodInterfaces } from '../../containers/pod-interfaces.js';
 import { policyTableOf } from '../node-network.js';
 import { type LoadedCheckpoint, PolicyCheckpointFile } from './policy-checkpoint.js';
@@ -39,7 +39,7 @@ export class GuardedLinks implements PodInterfaces {
   }
 
   /** Must be called before the first pod starts. */
-  follow(feeds: Pick<HeardFeeds, 'hear' | 'onAnswered' | 'areUnsupported'>): void {
+  follow(feeds: Pick<FeedSubscriptions, 'hear' | 'onAnswered' | 'areUnsupported'>): void {
     const { clusterId, clock, logger } = this.options;
     const openRules = async () => {
       const { NftPolicyRules } = await import('./nft-policy-rules.js');

@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { ANY_POLICY, type PolicyItem, podItem } from '../../../networking/policies/policy-feed.js';
-import type { HeardFeed } from '../../feeds/heard-feed.js';
+import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { LoadedCheckpoint, PolicyCheckpoint } from './policy-checkpoint.js';
 import type { HeldAddress, PolicyRules } from './policy-rules.js';
 import { PolicySource } from './policy-source.js';
@@ -20,7 +20,7 @@ const CONTROL_PLANE_WAIT_MS = 3_000;
 const NOT_RECEIVED = 'the node has not received them; check its connection to the control plane';
 
 export interface PolicyFollowerParts {
-  readonly heard: HeardFeed<PolicyItem>;
+  readonly heard: SubscribedFeed<PolicyItem>;
   readonly checkpoint: LoadedCheckpoint;
   /** Never rejects. */
   readonly save: (checkpoint: PolicyCheckpoint) => Promise<void>;

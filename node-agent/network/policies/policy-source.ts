@@ -2,7 +2,7 @@
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import { ANY_POLICY, type PolicyItem, podItem } from '../../../networking/policies/policy-feed.js';
 import type { PodPolicies } from '../../../networking/policies/node-rules.js';
-import type { HeardFeed } from '../../feeds/heard-feed.js';
+import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import { type LoadedCheckpoint, restoreItems } from './policy-checkpoint.js';
 import type { HeldAddress } from './policy-rules.js';
 
@@ -25,7 +25,7 @@ export class PolicySource {
   #lastListed: ReadonlyMap<string, PodPolicies> = new Map();
 
   constructor(
-    private readonly heard: HeardFeed<PolicyItem>,
+    private readonly heard: SubscribedFeed<PolicyItem>,
     private readonly checkpoint: LoadedCheckpoint,
   ) {
     const { items = [], held = [] } = typeof checkpoint === 'object' ? checkpoint : {};

@@ -13,8 +13,8 @@ import { type ClaimChange, FrontendClaims } from '../../../networking/services/f
 import { type Frontend, frontendsOf, type NodeNetworkContext } from '../../../networking/services/frontends.js';
 import { zoneFeed } from '../../../schemas/messages/zone-feed.js';
 import { SlicesByService } from '../../../networking/services/slices-by-service.js';
-import type { HeardFeed } from '../../feeds/heard-feed.js';
-import type { HeardFeeds } from '../../feeds/heard-feeds.js';
+import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
+import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { HealthChecks } from './health-checks.js';
 import { endText } from './kept-slots.js';
 import type { MachinePorts } from './machine-ports.js';
@@ -24,7 +24,7 @@ import type { StaleFlows } from './stale-flows.js';
 const CHECK_MS = 30_000;
 
 export interface ServiceFollowerParts {
-  readonly feeds: Pick<HeardFeeds, 'hear'>;
+  readonly feeds: Pick<FeedSubscriptions, 'hear'>;
   readonly rules: ServiceRules;
   readonly place: NodeNetworkContext;
   readonly ports: MachinePorts;
@@ -41,9 +41,9 @@ const leftEnds = ({ before, after }: ClaimChange): readonly ServiceEndpoint[] =>
 const allEnds = ({ ends, endsFromInside = [] }: Frontend): readonly ServiceEndpoint[] => [...ends, ...endsFromInside];
 
 export class ServiceFollower {
-  readonly #services: HeardFeed<ServiceItem>;
-  readonly #slices: HeardFeed<EndpointSliceItem>;
-  readonly #zones: HeardFeed<string>;
+  readonly #services: SubscribedFeed<ServiceItem>;
+  readonly #slices: SubscribedFeed<EndpointSliceItem>;
+  readonly #zones: SubscribedFeed<string>;
   readonly #slicesOf: SlicesByService;
   /** What the rules have. */
   #claims = new FrontendClaims();

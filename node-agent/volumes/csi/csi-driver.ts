@@ -3,7 +3,7 @@ import type { NodeDriver } from '../../../schemas/messages/csi-volumes.js';
 import type { Method } from '../../../runtime/grpc/grpc-call.js';
 import type { GrpcClient } from '../../../runtime/grpc/grpc-client.js';
 import type { Fields, Message } from '../../../runtime/grpc/protobuf.js';
-import { getCapabilities, getNode, nodeCan } from './csi-messages.js';
+import { getCapabilities, getNode, nodeCapabilities } from './csi-messages.js';
 
 /** The same timeout as the kubelet's. */
 const CALL_MS = 120_000;
@@ -36,7 +36,7 @@ export class CsiDriver {
 
   /** Whether volumes are staged once per node before they are published to pods. */
   get stages(): boolean {
-    return this.can.has(nodeCan.stage);
+    return this.can.has(nodeCapabilities.stage);
   }
 
   call<Q extends Fields, A extends Fields>(method: Method<Q, A>, request: Message<Q>): Promise<Message<A>> {

@@ -4,22 +4,22 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { GrpcClient } from '../../../runtime/grpc/grpc-client.js';
 import { VolumeError } from '../pod-volumes.js';
 import { CsiDriver } from './csi-driver.js';
-import type { ToldDrivers } from './node-plugins.js';
+import type { DriverReport } from './node-plugins.js';
 import type { PluginKind } from './plugin-registry.js';
 
-const TELL_AGAIN_MS = 10_000;
+const RETRY_MS = 10_000;
 /** Drivers are reported again periodically, because deleting the Node also deletes that information. */
-const REMIND_MS = 300_000;
+const RESYNC_MS = 300_000;
 
 export class CsiDrivers implements PluginKind {
   readonly #drivers = new Map<string, CsiDriver>();
-  #telling: Timer | undefined;
+  #reportTimer: Timer | undefined;
   #isStopped = false;
 
   constructor(
     private readonly clock: Clock,
     private readonly logger: Logger,
-    private readonly tell: (drivers: ToldDrivers) => Promise<void>,
+    private readonly tell: (drivers: DriverReport) => Promise<void>,
   ) {}
 
   /** Throws VolumeError if the driver is not registered (yet). */
@@ -39,34 +39,34 @@ export class CsiDrivers implements PluginKind {
     });
     this.#drivers.get(name)?.close();
     this.#drivers.set(name, driver);
-    await this.#tellAll();
+    await this.#reportAll();
   }
 
   remove(name: string): void {
     this.#drivers.get(name)?.close();
     this.#drivers.delete(name);
-    void this.#tellAll();
+    void this.#reportAll();
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#telling?.cancel();
+    this.#reportTimer?.cancel();
     for (const driver of this.#drivers.values()) driver.close();
   }
 
   /** Never rejects: pods can use the drivers even while the API is unreachable. */
-  async #tellAll(): Promise<void> {
-    this.#telling?.cancel();
+  async #reportAll(): Promise<void> {
+    this.#reportTimer?.cancel();
     const all = [...this.#drivers.values()];
     const topology = Object.assign({}, ...all.map((driver) => driver.topology)) as Record<string, string>;
-    let againMs = REMIND_MS;
+    let againMs = RESYNC_MS;
     try {
       await this.tell({ drivers: all.map(({ node }) => node), topology });
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'failed to report CSI drivers to the API; will retry');
-      againMs = TELL_AGAIN_MS;
+      againMs = RETRY_MS;
     }
-    this.#telling?.cancel();
-    if (!this.#isStopped) this.#telling = this.clock.after(againMs, () => void this.#tellAll());
+    this.#reportTimer?.cancel();
+    if (!this.#isStopped) this.#reportTimer = this.clock.after(againMs, () => void this.#reportAll());
   }
 }

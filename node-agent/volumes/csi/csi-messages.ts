@@ -21,7 +21,7 @@ export const getPlugin = {
   reply: { type: [1, text], name: [2, text], endpoint: [3, text], versions: [4, list(text)] },
 } as const;
 
-export const tellPlugin = {
+export const notifyRegistrationStatus = {
   path: `${REGISTRATION}/NotifyRegistrationStatus`,
   request: { isRegistered: [1, flag], error: [2, text] },
   reply: nothing,
@@ -93,4 +93,4 @@ export const expandVolume = {
 } as const;
 
 /** NodeServiceCapability.RPC.Type */
-export const nodeCan = { stage: 1, expand: 3, singleNodeMultiWriter: 5, setGroup: 6 } as const;
+export const nodeCapabilities = { stage: 1, expand: 3, singleNodeMultiWriter: 5, setGroup: 6 } as const;

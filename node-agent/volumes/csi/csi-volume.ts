@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { CsiDriverSpec, CsiVolumeInfo } from '../../../schemas/messages/csi-volumes.js';
 import type { PersistentVolume, Pod, Volume } from '../../../schemas/meta/object.js';
 import { valueOf } from '../../../schemas/meta/quantity.js';
-import { nodeCan } from './csi-messages.js';
+import { nodeCapabilities } from './csi-messages.js';
 
 export interface CsiVolume {
   /** The name of the PersistentVolume, or of the pod's volume for an inline volume. */
@@ -76,13 +76,13 @@ const MODES: Readonly<Record<string, readonly [plain: number, apart: number]>> =
 
 /** Callers pass the volume's first access mode, as Kubernetes does. */
 const accessModeOf = (mode: string, can: ReadonlySet<number>): number =>
-  MODES[mode]?.[can.has(nodeCan.singleNodeMultiWriter) ? 1 : 0] ?? 0;
+  MODES[mode]?.[can.has(nodeCapabilities.singleNodeMultiWriter) ? 1 : 0] ?? 0;
 
 /** `group` is the pod's fsGroup, which is passed on if the driver applies it itself. */
 export function capabilityOf(volume: CsiVolume, can: ReadonlySet<number>, group: number | undefined) {
   const access = { mode: accessModeOf(volume.accessModes[0] ?? 'ReadWriteOnce', can) };
   if (volume.isBlock) return { block: {}, access };
-  const isSetByDriver = group !== undefined && can.has(nodeCan.setGroup);
+  const isSetByDriver = group !== undefined && can.has(nodeCapabilities.setGroup);
   return {
     mount: { fsType: volume.fsType, flags: volume.mountOptions, ...(isSetByDriver ? { group: String(group) } : {}) },
     access,
@@ -95,13 +95,16 @@ const ONE_NODE: readonly string[] = ['ReadWriteOnce', 'ReadWriteOncePod'];
  * Whether the node applies the pod's fsGroup to a mounted volume:
  * https://kubernetes-csi.github.io/docs/support-fsgroup.html
  */
-export function hasOwnGroup(volume: CsiVolume, policy = 'ReadWriteOnceWithFSType'): boolean {
+export function shouldApplyFsGroup(volume: CsiVolume, policy = 'ReadWriteOnceWithFSType'): boolean {
   if (volume.isBlock || volume.isReadOnly || policy === 'None') return false;
   return policy === 'File' || (volume.fsType !== '' && volume.accessModes.some((mode) => ONE_NODE.includes(mode)));
 }
 
 /** Returns an error message if the driver does not support the volume's lifecycle mode. */
-export function whyNotOfSort({ driver, isInline }: CsiVolume, spec: CsiDriverSpec | undefined): string | undefined {
+export function validateLifecycleMode(
+  { driver, isInline }: CsiVolume,
+  spec: CsiDriverSpec | undefined,
+): string | undefined {
   const mode = isInline ? 'Ephemeral' : 'Persistent';
   const modes = spec?.volumeLifecycleModes ?? (isInline ? [] : ['Persistent']);
   if (modes.includes(mode)) return undefined;

@@ -15,13 +15,13 @@ import { isMounted } from '../mounts.js';
 import { VolumeError } from '../pod-volumes.js';
 import { toldIfSlow } from '../slow-ownership.js';
 import type { CsiDriver } from './csi-driver.js';
-import { expandVolume, nodeCan, publishVolume, unpublishVolume } from './csi-messages.js';
+import { expandVolume, nodeCapabilities, publishVolume, unpublishVolume } from './csi-messages.js';
 import { publishRequest } from './csi-requests.js';
-import { capabilityOf, type CsiVolume, hasGrown, hasOwnGroup, whyNotOfSort } from './csi-volume.js';
+import { capabilityOf, type CsiVolume, hasGrown, shouldApplyFsGroup, validateLifecycleMode } from './csi-volume.js';
 import { type MountRecord, MountRecords, removeEmpty } from './mount-records.js';
-import { type Known, knownOf, StagedVolumes } from './staged-volumes.js';
+import { type VolumeIdentity, volumeIdentityOf, StagedVolumes } from './staged-volumes.js';
 import { volumeContext } from './volume-context.js';
-import { Turns } from '../../turns.js';
+import { KeyedMutex } from '../../keyed-mutex.js';
 
 export interface CsiVolumesParts {
   /** The kubelet directory. */
@@ -48,12 +48,12 @@ export interface CsiSources {
 }
 
 /** The volume's name in a Node's `status.volumesInUse`. */
-const uniqueName = ({ driverName, volumeHandle }: Known): string => volumeInUse(driverName, volumeHandle);
+const uniqueName = ({ driverName, volumeHandle }: VolumeIdentity): string => volumeInUse(driverName, volumeHandle);
 
 export class CsiVolumes {
   readonly #records: MountRecords;
   readonly #staged: StagedVolumes;
-  readonly #turns = new Turns();
+  readonly #mutex = new KeyedMutex();
   /** Unique volume names by mount directory. */
   readonly #inUse = new Map<string, string>();
 
@@ -84,18 +84,22 @@ export class CsiVolumes {
   setUp(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<string> {
     const place = this.#records.placeOf(pod.metadata.uid, volume.name);
     const target = join(place, 'mount');
-    return this.#turns.take(uniqueName(knownOf(volume)), async () => {
+    return this.#mutex.take(uniqueName(volumeIdentityOf(volume)), async () => {
       if (await this.isSetUp(target)) return target;
       const driver = this.parts.driver(volume.driver);
       const facts = await this.#factsOnceAttached(sources);
-      const why = whyNotOfSort(volume, facts.driver) ?? whyNotAttached(facts);
+      const why = validateLifecycleMode(volume, facts.driver) ?? findAttachProblem(facts);
       if (why) throw new VolumeError(why);
       const record = recordOf(volume);
       await this.#records.write(place, record);
       this.#inUse.set(place, uniqueName(record));
       await this.#staged.stage(driver, volume, facts, group);
       await this.#publish(driver, pod, volume, target, facts, sources, group);
-      if (group && !driver.can.has(nodeCan.setGroup) && hasOwnGroup(volume, facts.driver?.fsGroupPolicy))
+      if (
+        group &&
+        !driver.can.has(nodeCapabilities.setGroup) &&
+        shouldApplyFsGroup(volume, facts.driver?.fsGroupPolicy)
+      )
         await toldIfSlow(this.parts.asRoot({ kind: 'group', path: target, group }), this.parts.clock, () =>
           sources.ownershipIsSlow(),
         );
@@ -110,12 +114,12 @@ export class CsiVolumes {
    */
   async refresh(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<void> {
     const target = join(this.#records.placeOf(pod.metadata.uid, volume.name), 'mount');
-    await this.#turns.take(uniqueName(knownOf(volume)), async () => {
+    await this.#mutex.take(uniqueName(volumeIdentityOf(volume)), async () => {
       if (!(await this.isSetUp(target))) return;
       const driver = this.parts.driver(volume.driver);
       const facts = await sources.facts();
       if (facts.driver?.requiresRepublish) await this.#publish(driver, pod, volume, target, facts, sources, group);
-      if (!hasGrown(volume, facts) || !driver.can.has(nodeCan.expand)) return;
+      if (!hasGrown(volume, facts) || !driver.can.has(nodeCapabilities.expand)) return;
       await driver.call(expandVolume, {
         volumeId: volume.handle,
         path: target,
@@ -132,7 +136,7 @@ export class CsiVolumes {
   async tearDown(podUid: string): Promise<void> {
     for (const place of await this.#records.ofPod(podUid)) {
       const record = await this.#records.read(place);
-      if (record) await this.#turns.take(uniqueName(record), () => this.#undo(place, record));
+      if (record) await this.#mutex.take(uniqueName(record), () => this.#undo(place, record));
       else await this.#records.remove(place); // The agent was killed before it called the driver.
     }
     await this.#records.forgetPod(podUid);
@@ -142,7 +146,7 @@ export class CsiVolumes {
   async #factsOnceAttached(sources: CsiSources): Promise<CsiVolumeInfo> {
     for (let tries = 1; ; tries++) {
       const facts = await sources.facts();
-      if (tries === ATTACH_TRIES_MAX || whyNotAttached(facts) === undefined || facts.attachment?.error) return facts;
+      if (tries === ATTACH_TRIES_MAX || findAttachProblem(facts) === undefined || facts.attachment?.error) return facts;
       await sleep(this.parts.clock, ATTACH_POLL_MS);
     }
   }
@@ -175,19 +179,19 @@ export class CsiVolumes {
     this.#inUse.delete(place);
   }
 
-  async #isUsedElsewhere(place: string, record: Known): Promise<boolean> {
+  async #isUsedElsewhere(place: string, record: VolumeIdentity): Promise<boolean> {
     const others = [...(await this.#records.all())].filter(([each]) => each !== place);
     return others.some(([, other]) => uniqueName(other) === uniqueName(record));
   }
 }
 
 const recordOf = (volume: CsiVolume): MountRecord => ({
-  ...knownOf(volume),
+  ...volumeIdentityOf(volume),
   specVolID: volume.name,
   volumeLifecycleMode: volume.isInline ? 'Ephemeral' : 'Persistent',
 });
 
-function whyNotAttached({ attachment }: CsiVolumeInfo): string | undefined {
+function findAttachProblem({ attachment }: CsiVolumeInfo): string | undefined {
   if (!attachment || attachment.attached) return undefined;
   return attachment.error ? `failed to attach volume: ${attachment.error}` : 'volume is not attached to this node yet';
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '../../../runtime/process/atomic-file.js';
 import { bindSubPath } from '../bind-sub-path.js';
 import { makeOwnPeerGroup, unmountBelow } from '../mounts.js';
-import { namesIn, OF_CSI } from './mount-records.js';
+import { namesIn, CSI_DIRECTORY } from './mount-records.js';
 
 const MARKER = '.troupe';
 
@@ -37,7 +37,7 @@ export async function removePodDirectory(directory: string, dataFolder: string):
   if ((await clusterOf(directory)) !== dataFolder) return;
   const volumes = join(directory, 'volumes');
   for (const plugin of await namesIn(volumes)) {
-    if (plugin === OF_CSI) continue;
+    if (plugin === CSI_DIRECTORY) continue;
     await unmountBelow(join(volumes, plugin));
     for (const name of await namesIn(join(volumes, plugin))) await removeIfEmpty(join(volumes, plugin, name));
     await removeIfEmpty(join(volumes, plugin));

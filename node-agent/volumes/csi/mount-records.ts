@@ -5,10 +5,10 @@
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { writeFileAtomic, temporaryName } from '../../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../../runtime/process/make-folder.js';
+import { makeFolder } from '../../../runtime/process/make-directory.js';
 
 const FILE = 'vol_data.json';
-export const OF_CSI = 'kubernetes.io~csi';
+export const CSI_DIRECTORY = 'kubernetes.io~csi';
 
 export interface MountRecord {
   readonly specVolID?: string;
@@ -34,7 +34,7 @@ export class MountRecords {
 
   /** Returns the directory of a pod's volume, which holds its record. */
   placeOf(podUid: string, volume: string): string {
-    return join(this.root, 'pods', podUid, 'volumes', OF_CSI, volume);
+    return join(this.root, 'pods', podUid, 'volumes', CSI_DIRECTORY, volume);
   }
 
   async read(place: string): Promise<MountRecord | undefined> {
@@ -79,7 +79,7 @@ export class MountRecords {
   /** Removes the empty directories of a pod that has no volumes left. */
   async forgetPod(podUid: string): Promise<void> {
     const volumes = dirname(dirname(this.placeOf(podUid, 'any')));
-    await removeEmpty(join(volumes, OF_CSI));
+    await removeEmpty(join(volumes, CSI_DIRECTORY));
     // A restore may have written files there while a volume was not mounted.
     for (const folder of [volumes, dirname(volumes)]) await removeEmpty(folder).catch(() => {});
   }

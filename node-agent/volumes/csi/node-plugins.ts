@@ -8,10 +8,10 @@ import type { NodeUpProtocol } from '../../../schemas/messages/node-link.js';
 import type { RootWork } from '../../root-work/root-tasks.js';
 import type { DevicePlugins } from '../../devices/device-plugins.js';
 import type { CsiVolumes } from './csi-volumes.js';
-import { isFolderOf, kubeletFolder } from './kubelet-folder.js';
+import { isOwnedBy, kubeletFolder } from './kubelet-directory.js';
 import type { OpenPlugins } from './open-plugins.js';
 
-export type ToldDrivers = Parameters<NodeUpProtocol['storageDrivers']>[0];
+export type DriverReport = Parameters<NodeUpProtocol['storageDrivers']>[0];
 
 export interface NodePluginsParts {
   /** The cluster's data directory, which identifies the owner of the kubelet directory. */
@@ -23,14 +23,14 @@ export interface NodePluginsParts {
   readonly asRoot: RootWork;
   readonly bootId: string;
   /** Reports the registered CSI drivers to the API. Throws on failure. */
-  readonly tell: (drivers: ToldDrivers) => Promise<void>;
+  readonly tell: (drivers: DriverReport) => Promise<void>;
 }
 
 export class NodePlugins {
   readonly #root: string;
   #opening: Promise<OpenPlugins> | undefined;
   #open: OpenPlugins | undefined;
-  #whyOff = '';
+  #lastError = '';
 
   constructor(private readonly parts: NodePluginsParts) {
     this.#root = parts.root ?? kubeletFolder;
@@ -38,7 +38,7 @@ export class NodePlugins {
 
   /** Resumes the plugins if an earlier agent claimed the kubelet directory. */
   async resume(): Promise<void> {
-    if (await isFolderOf(this.#root, this.parts.dataFolder)) await this.#opened().catch(() => {});
+    if (await isOwnedBy(this.#root, this.parts.dataFolder)) await this.#opened().catch(() => {});
   }
 
   /**
@@ -78,9 +78,9 @@ export class NodePlugins {
   #opened(): Promise<OpenPlugins> {
     this.#opening ??= this.#start().catch((error: Error) => {
       this.#opening = undefined;
-      if (error.message !== this.#whyOff)
+      if (error.message !== this.#lastError)
         this.parts.logger.warn({ why: error.message }, 'failed to enable CSI and device plugins');
-      this.#whyOff = error.message;
+      this.#lastError = error.message;
       throw error;
     });
     return this.#opening;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { DevicePlugins } from '../../devices/device-plugins.js';
 import { CsiDrivers } from './csi-drivers.js';
 import { CsiVolumes } from './csi-volumes.js';
-import { takeKubeletFolder } from './kubelet-folder.js';
+import { claimKubeletDirectory } from './kubelet-directory.js';
 import type { NodePluginsParts } from './node-plugins.js';
 import { PluginRegistry } from './plugin-registry.js';
 
@@ -18,7 +18,7 @@ export class OpenPlugins {
   /** Existing plugins register shortly afterwards. Throws if the directory cannot be claimed. */
   static async open(root: string, parts: NodePluginsParts): Promise<OpenPlugins> {
     const { clock, logger, asRoot, bootId, tell, dataFolder } = parts;
-    await takeKubeletFolder(root, dataFolder);
+    await claimKubeletDirectory(root, dataFolder);
     const drivers = new CsiDrivers(clock, logger, tell);
     const volumes = new CsiVolumes({ root, asRoot, clock, bootId, driver: (name) => drivers.get(name) });
     await volumes.open();

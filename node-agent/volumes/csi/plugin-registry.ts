@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { GrpcClient } from '../../../runtime/grpc/grpc-client.js';
-import { getPlugin, tellPlugin } from './csi-messages.js';
+import { getPlugin, notifyRegistrationStatus } from './csi-messages.js';
 
 /** Handles the plugins of one type. */
 export interface PluginKind {
@@ -17,8 +17,8 @@ export interface PluginKind {
   remove(name: string): void;
 }
 
-const ANSWER_MS = 10_000;
-const AGAIN_MS = 5_000;
+const TIMEOUT_MS = 10_000;
+const RESCAN_MS = 5_000;
 
 interface Plugin {
   readonly name: string;
@@ -29,7 +29,7 @@ export class PluginRegistry {
   /** Keyed by socket path and inode, so that a recreated socket counts as a new plugin. */
   readonly #known = new Map<string, Plugin>();
   #watcher: FSWatcher | undefined;
-  #again: Timer | undefined;
+  #rescanTimer: Timer | undefined;
   #scan = Promise.resolve();
   #isStopped = false;
 
@@ -43,19 +43,19 @@ export class PluginRegistry {
 
   /** Resolves after the existing sockets have been queried. */
   async start(): Promise<void> {
-    this.#notice();
-    await this.#look();
+    this.#watch();
+    await this.#rescan();
   }
 
   /**
    * Watches the directory. Other processes may have used up the machine's inotify watches; the directory is then polled
    * every few seconds.
    */
-  #notice(): void {
+  #watch(): void {
     try {
-      this.#watcher = watch(this.folder, () => void this.#look()).on('error', () => {
+      this.#watcher = watch(this.folder, () => void this.#rescan()).on('error', () => {
         this.#watcher = undefined;
-        void this.#look();
+        void this.#rescan();
       });
       this.#watcher.unref();
     } catch (error) {
@@ -66,18 +66,18 @@ export class PluginRegistry {
     }
   }
 
-  #lookAgain(): void {
-    this.#again?.cancel();
-    if (!this.#isStopped) this.#again = this.clock.after(AGAIN_MS, () => void this.#look());
+  #scheduleRescan(): void {
+    this.#rescanTimer?.cancel();
+    if (!this.#isStopped) this.#rescanTimer = this.clock.after(RESCAN_MS, () => void this.#rescan());
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#watcher?.close();
-    this.#again?.cancel();
+    this.#rescanTimer?.cancel();
   }
 
-  #look(): Promise<void> {
+  #rescan(): Promise<void> {
     return (this.#scan = this.#scan.then(() => this.#compare()));
   }
 
@@ -89,8 +89,8 @@ export class PluginRegistry {
       this.#known.delete(key);
       if (![...this.#known.values()].some((other) => other.name === name && other.kind === kind)) kind.remove(name);
     }
-    for (const [key, socket] of present) if (!this.#known.has(key)) await this.#meet(key, socket);
-    if (!this.#watcher) this.#lookAgain();
+    for (const [key, socket] of present) if (!this.#known.has(key)) await this.#register(key, socket);
+    if (!this.#watcher) this.#scheduleRescan();
   }
 
   async #sockets(): Promise<ReadonlyMap<string, string>> {
@@ -103,20 +103,20 @@ export class PluginRegistry {
     return found;
   }
 
-  async #meet(key: string, socket: string): Promise<void> {
+  async #register(key: string, socket: string): Promise<void> {
     const client = new GrpcClient(socket, this.clock);
     try {
-      const { type = '', name = '', endpoint, versions = [] } = await client.call(getPlugin, {}, ANSWER_MS);
+      const { type = '', name = '', endpoint, versions = [] } = await client.call(getPlugin, {}, TIMEOUT_MS);
       const kind = this.kinds[type];
       const error = kind
         ? await kind.add(name, endpoint || socket, versions).then(() => '', messageOf)
         : `unsupported plugin type ${type}`;
       if (kind && !error) this.#known.set(key, { name, kind });
-      await client.call(tellPlugin, { isRegistered: !error, error }, ANSWER_MS);
+      await client.call(notifyRegistrationStatus, { isRegistered: !error, error }, TIMEOUT_MS);
       if (error) throw new Error(error);
     } catch (error) {
       this.logger.warn({ socket, error: messageOf(error) }, 'failed to register plugin; will retry');
-      this.#lookAgain();
+      this.#scheduleRescan();
     } finally {
       client.close();
     }

@@ -16,11 +16,14 @@ import type { CsiVolume } from './csi-volume.js';
 import { type MountRecord, type MountRecords, removeEmpty } from './mount-records.js';
 
 /** Identifies a volume to its driver. */
-export type Known = Pick<MountRecord, 'driverName' | 'volumeHandle'>;
+export type VolumeIdentity = Pick<MountRecord, 'driverName' | 'volumeHandle'>;
 
-export const knownOf = ({ driver, handle }: CsiVolume): Known => ({ driverName: driver, volumeHandle: handle });
+export const volumeIdentityOf = ({ driver, handle }: CsiVolume): VolumeIdentity => ({
+  driverName: driver,
+  volumeHandle: handle,
+});
 
-const PLACE = 'globalmount';
+const STAGING_DIRECTORY = 'globalmount';
 
 export class StagedVolumes {
   constructor(
@@ -32,7 +35,9 @@ export class StagedVolumes {
 
   /** Returns the staging path, or undefined if the volume is not staged. */
   pathOf(driver: Pick<CsiDriver, 'stages'>, volume: CsiVolume): string | undefined {
-    return volume.isInline || !driver.stages ? undefined : join(this.#folderOf(knownOf(volume)), PLACE);
+    return volume.isInline || !driver.stages
+      ? undefined
+      : join(this.#folderOf(volumeIdentityOf(volume)), STAGING_DIRECTORY);
   }
 
   /** Does nothing if the volume is already staged. Throws GrpcError. */
@@ -41,7 +46,7 @@ export class StagedVolumes {
     if (stagingPath === undefined) return;
     const folder = dirname(stagingPath);
     if ((await this.records.read(folder))?.doneIn === this.bootId) return;
-    const record = knownOf(volume);
+    const record = volumeIdentityOf(volume);
     await this.records.write(folder, record);
     await mkdir(stagingPath, { recursive: true, mode: 0o750 });
     await driver.call(stageVolume, stageRequest({ volume, facts, can: driver.can, gid: group?.gid, stagingPath }));
@@ -49,10 +54,10 @@ export class StagedVolumes {
   }
 
   /** Idempotent. Throws VolumeError or GrpcError. */
-  async unstage(driver: CsiDriver, record: Known): Promise<void> {
+  async unstage(driver: CsiDriver, record: VolumeIdentity): Promise<void> {
     const folder = this.#folderOf(record);
     if (!(await this.records.read(folder))) return;
-    const stagingPath = join(folder, PLACE);
+    const stagingPath = join(folder, STAGING_DIRECTORY);
     await driver.call(unstageVolume, { volumeId: record.volumeHandle, stagingPath });
     if (await isMounted(stagingPath))
       throw new VolumeError(`driver ${record.driverName} left ${stagingPath} mounted after NodeUnstageVolume`);
@@ -60,7 +65,7 @@ export class StagedVolumes {
     await this.records.remove(folder);
   }
 
-  #folderOf({ driverName, volumeHandle }: Known): string {
+  #folderOf({ driverName, volumeHandle }: VolumeIdentity): string {
     const name = createHash('sha256').update(volumeHandle).digest('hex');
     return join(this.root, 'plugins/kubernetes.io/csi', driverName, name);
   }

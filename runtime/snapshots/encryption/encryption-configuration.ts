@@ -41,7 +41,7 @@ const nameLengthMax = 253;
 type Fields = Readonly<Record<string, unknown>>;
 
 /** `document` is parsed YAML or JSON. Throws a ConfigurationError that lists every problem and contains no secrets. */
-export function encryptionConfiguration(document: unknown): readonly EncryptionRule[] {
+export function parseEncryptionConfiguration(document: unknown): readonly EncryptionRule[] {
   const errors = new FieldErrors();
   const fields = errors.fields(document, '', ['apiVersion', 'kind', 'resources']);
   const { apiVersion, kind } = fields;

@@ -7,7 +7,7 @@ import type { Random } from '../../process/random.js';
 import { StoreUnusableError } from '../snapshot-store.js';
 import { type Cipher, createCipher } from './ciphers.js';
 import type { EncryptionProvider, EncryptionRule } from './encryption-configuration.js';
-import { isMeant } from './resource-names.js';
+import { matchesResource } from './resource-names.js';
 
 const ENCRYPTED_PREFIX = Buffer.from('k8s:enc:');
 
@@ -135,7 +135,7 @@ export class KeyRing {
   #of(type: string): TypeKeys {
     const known = this.#types.get(type);
     if (known) return known;
-    const rule = this.rules.find(({ resources }) => resources.some((name) => isMeant(type, name)));
+    const rule = this.rules.find(({ resources }) => resources.some((name) => matchesResource(type, name)));
     const found = { isNamed: !!rule, writer: rule?.writer, readers: [...(rule?.keys ?? []), ...this.all] };
     this.#types.set(type, found);
     return found;

@@ -8,7 +8,7 @@ const withoutApi = ['apiserveripinfo', 'serviceipallocations', 'servicenodeporta
 const groupOf = (name: string): string => (name.includes('.') ? name.slice(name.indexOf('.') + 1) : '');
 
 /** Whether a resource name or wildcard matches a store type. */
-export function isMeant(type: string, name: string): boolean {
+export function matchesResource(type: string, name: string): boolean {
   if (name === '*.*') return true;
   return name.startsWith('*.') ? groupOf(name) === groupOf(type) : name === type;
 }
@@ -36,7 +36,8 @@ function checkName(name: string): string | undefined {
 export function validateNoOverlap(errors: FieldErrors, names: readonly string[], path: string): void {
   if (new Set(names).size < names.length)
     errors.add(path, 'Invalid value: the same resource cannot be specified multiple times');
-  const masks = (name: string, other: string) => name.startsWith('*.') && name !== other && isMeant(other, name);
+  const masks = (name: string, other: string) =>
+    name.startsWith('*.') && name !== other && matchesResource(other, name);
   if (names.some((name) => names.some((other) => masks(name, other))))
     errors.add(
       path,

@@ -1,6 +1,6 @@
 /** Lets a Redis administrator read and upgrade a cluster's data format version. */
 import { StoreUnusableError } from '../snapshot-store.js';
-import { type StoreUser, parseStoreClients } from './connection-names.js';
+import { type StoreClient, parseStoreClients } from './connection-names.js';
 import { clusterTag } from './redis-keys.js';
 import { type LinkOptions, RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
@@ -36,7 +36,7 @@ export class ClusterFormat {
   }
 
   /** Lists the connected hosts and gateways. Throws StoreUnusableError if the Redis user may not list clients. */
-  async users(): Promise<readonly StoreUser[]> {
+  async users(): Promise<readonly StoreClient[]> {
     const queryClients = async (what: string) => String(await this.link.call('CLIENT', what));
     const [own, all] = await Promise.all([queryClients('INFO'), queryClients('LIST')]).catch((error: Error) => {
       throw new StoreUnusableError(

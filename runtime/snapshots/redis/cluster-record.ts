@@ -3,7 +3,7 @@
  * created. Only the format ever changes.
  */
 import { release, findFormatMismatch } from '../../../schemas/release.js';
-import { StoreAwayError, StoreUnusableError } from '../snapshot-store.js';
+import { StoreUnavailableError, StoreUnusableError } from '../snapshot-store.js';
 import { clusterPattern, clusterTag } from './redis-keys.js';
 import type { RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
@@ -60,13 +60,13 @@ export async function readOrCreateClusterRecord(
 }
 
 /**
- * Throws StoreAwayError unless the server holds the cluster that was opened. A new server process may have lost all its
+ * Throws StoreUnavailableError unless the server holds the cluster that was opened. A new server process may have lost all its
  * data, or be an unrelated server.
  */
 export async function assertSameCluster(link: RedisLink, cluster: string, originRunId: string): Promise<void> {
   const found = await link.call('HGET', `${clusterTag(cluster)}:cluster`, 'birth');
   if (found === originRunId) return;
-  throw new StoreAwayError(
+  throw new StoreUnavailableError(
     `${link.where} now has ${found === null ? 'no' : 'a different'} cluster named ${cluster}: restore a backup, or point the address back at the right server`,
   );
 }

@@ -5,7 +5,7 @@
 import { type Release, DEFAULT_FORMAT } from '../../../schemas/release.js';
 import { hostOf } from '../incarnation.js';
 
-export interface StoreUser {
+export interface StoreClient {
   readonly role: 'host' | 'gateway';
   readonly name: string;
   /** Absent if the process does not report its version. */
@@ -25,20 +25,20 @@ export const connectionName = (
  * Parses a cluster's processes from the output of CLIENT LIST, hosts first. A process with a write connection is a
  * host.
  */
-export function parseStoreClients(list: string, cluster: string, database: string): readonly StoreUser[] {
+export function parseStoreClients(list: string, cluster: string, database: string): readonly StoreClient[] {
   const line = new RegExp(
     ` name=troupe-${cluster}-(reads|writes)-([^\\s@]+)(?:@(\\S+)/(\\d+))? .* db=${database} `,
     'g',
   );
   const links = [...list.matchAll(line)];
   const writers = new Set(links.flatMap(([, use, incarnation]) => (use === 'writes' ? incarnation : [])));
-  const users = links.map(([, , incarnation = '', version, format = DEFAULT_FORMAT]): StoreUser => {
+  const users = links.map(([, , incarnation = '', version, format = DEFAULT_FORMAT]): StoreClient => {
     const own = { version, format: Number(format) };
     return writers.has(incarnation)
       ? { role: 'host', name: hostOf(incarnation), ...own }
       : { role: 'gateway', name: incarnation, ...own };
   });
-  const order = ({ role, name, format }: StoreUser) => `${role === 'host' ? 0 : 1} ${name} ${format}`;
+  const order = ({ role, name, format }: StoreClient) => `${role === 'host' ? 0 : 1} ${name} ${format}`;
   return [...new Map(users.map((user) => [order(user), user]))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, user]) => user);

@@ -1,7 +1,7 @@
 /** Tracks how close Redis is to maxmemory. Near the limit, only writes that do not grow the data are accepted. */
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
-import { StoreAwayError, type StoreType } from '../snapshot-store.js';
+import { StoreUnavailableError, type StoreType } from '../snapshot-store.js';
 import type { ServerInfo } from './server-info.js';
 
 /**
@@ -41,10 +41,10 @@ export class MemoryWatch {
     this.#isLow = true;
   }
 
-  /** Throws StoreAwayError while the server has an eviction policy that could drop data. */
+  /** Throws StoreUnavailableError while the server has an eviction policy that could drop data. */
   assertWritable(): void {
     if (this.#policyProblem !== undefined)
-      throw new StoreAwayError(`refusing to write to Redis: ${this.#policyProblem}`);
+      throw new StoreUnavailableError(`refusing to write to Redis: ${this.#policyProblem}`);
   }
 
   /** Logs that a write was rejected, at most once per type every ten seconds. */

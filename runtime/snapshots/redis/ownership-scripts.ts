@@ -124,7 +124,7 @@ return 0
  * Bumps a type's store generation, unless this run id is already recorded. KEYS[1]: the type's tag. ARGV: run id, the
  * highest generation seen, the number of generations to keep, 1 if this is not the cluster's original server process.
  */
-export const RAISE = redisScript(
+export const BUMP_GENERATION = redisScript(
   'raise',
   'frees',
   `

@@ -8,7 +8,7 @@ import { redisScript } from './redis-script.js';
 export const ADD_TYPE = redisScript('add-type', 'frees', `return redis.call('SADD', KEYS[1] .. ':types', ARGV[1])`);
 
 /** KEYS[1]: the cluster's tag. ARGV: name, bytes. Does nothing if the record exists. */
-export const KEEP_RECORD = redisScript(
+export const PUT_RECORD_IF_ABSENT = redisScript(
   'keep-record',
   'frees',
   `return redis.call('HSETNX', KEYS[1] .. ':records', ARGV[1], ARGV[2])`,

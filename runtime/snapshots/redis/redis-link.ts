@@ -7,7 +7,7 @@ import { backOffMs, withJitter } from '../../../schemas/back-off.js';
 import { type Clock, sleep } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
-import { StoreAwayError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
+import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
 import { typeTag } from './redis-keys.js';
 import type { RedisScript } from './redis-script.js';
 import { FailoverProbe } from './failover-probe.js';
@@ -38,7 +38,7 @@ export interface LinkOptions extends RedisAccess {
    */
   readonly answerMaxMs?: number;
   readonly connectMaxMs?: number;
-  /** If true, a missing reply throws StoreAwayError rather than UnknownOutcomeError, because nothing was written. */
+  /** If true, a missing reply throws StoreUnavailableError rather than UnknownOutcomeError, because nothing was written. */
   readonly readOnly?: boolean;
 }
 
@@ -148,7 +148,7 @@ export class RedisLink {
     return this.#ready ? this.#info : undefined;
   }
 
-  /** The server's run id. Throws StoreAwayError while disconnected. */
+  /** The server's run id. Throws StoreUnavailableError while disconnected. */
   get runId(): string {
     if (!this.#ready || !this.#info) throw this.#unavailableError();
     return this.#info.runId;
@@ -161,7 +161,7 @@ export class RedisLink {
   }
 
   /**
-   * Sends a command. Throws StoreAwayError if it had no effect, UnknownOutcomeError if no reply arrived, or else the
+   * Sends a command. Throws StoreUnavailableError if it had no effect, UnknownOutcomeError if no reply arrived, or else the
    * server's own error.
    */
   call(command: string, ...args: Argument[]): Promise<unknown> {
@@ -209,7 +209,7 @@ export class RedisLink {
     }
   }
 
-  /** Rereads the server's INFO. Drops the connection and throws StoreAwayError if it is no longer a usable primary. */
+  /** Rereads the server's INFO. Drops the connection and throws StoreUnavailableError if it is no longer a usable primary. */
   async probe(): Promise<ServerInfo> {
     const info = parseServerInfo((await this.callWithFailoverCheck('INFO')) as string);
     const why = checkPrimary(info);
@@ -226,7 +226,7 @@ export class RedisLink {
   }
 
   /**
-   * Throws StoreAwayError if the server has become a replica, whose data may be stale. It sends WAIT, which a replica
+   * Throws StoreUnavailableError if the server has become a replica, whose data may be stale. It sends WAIT, which a replica
    * rejects and a primary answers immediately.
    */
   async assertMaster(): Promise<void> {
@@ -381,8 +381,8 @@ export class RedisLink {
     for (const listener of this.#listeners) listener(event);
   }
 
-  #unavailableError(): StoreAwayError {
-    return new StoreAwayError(`Redis at ${this.where} is unavailable: ${this.#lastError}`);
+  #unavailableError(): StoreUnavailableError {
+    return new StoreUnavailableError(`Redis at ${this.where} is unavailable: ${this.#lastError}`);
   }
 
   #translateError(error: Error): never {
@@ -393,7 +393,7 @@ export class RedisLink {
       // The original message only names an ioredis option.
       const why = error.message.includes('maxRetriesPerRequest') ? 'the connection was lost' : error.message;
       const message = `Redis at ${this.where} did not respond: ${why}`;
-      throw this.#options.readOnly ? new StoreAwayError(message) : new UnknownOutcomeError(message);
+      throw this.#options.readOnly ? new StoreUnavailableError(message) : new UnknownOutcomeError(message);
     }
     if (error.message.startsWith('READONLY')) {
       this.drop('the server has become a read-only replica');
@@ -402,7 +402,7 @@ export class RedisLink {
     // The caller handles out-of-memory errors and missing scripts.
     if (/^(OOM|NOSCRIPT)\b/.test(error.message)) throw error;
     if (NO_EFFECT_ERRORS.test(error.message)) {
-      throw new StoreAwayError(`Redis at ${this.where} rejected the command: ${error.message}`);
+      throw new StoreUnavailableError(`Redis at ${this.where} rejected the command: ${error.message}`);
     }
     throw error;
   }

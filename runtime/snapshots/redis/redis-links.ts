@@ -2,7 +2,7 @@
  * The read and write connections of a store. They are handed out only while both are connected to the same server and
  * that server holds this cluster.
  */
-import { StoreAwayError } from '../snapshot-store.js';
+import { StoreUnavailableError } from '../snapshot-store.js';
 import { assertSameCluster } from './cluster-record.js';
 import type { RedisLink } from './redis-link.js';
 import type { OpenedRedis } from './redis-open.js';
@@ -39,23 +39,23 @@ export class RedisLinks {
     return this.main.runId === this.#originRunId ? 0 : 1;
   }
 
-  /** Returns the write connection. Throws StoreAwayError. */
+  /** Returns the write connection. Throws StoreUnavailableError. */
   async writer(): Promise<RedisLink> {
-    if (this.#closed) throw new StoreAwayError('the store is closed');
-    if (!this.writes) throw new StoreAwayError('this process has read-only access to the store');
+    if (this.#closed) throw new StoreUnavailableError('the store is closed');
+    if (!this.writes) throw new StoreUnavailableError('this process has read-only access to the store');
     await this.#verify(this.writes);
     return this.writes;
   }
 
   /**
-   * Returns the read connection. Throws StoreAwayError, including when the two connections reach different servers,
+   * Returns the read connection. Throws StoreUnavailableError, including when the two connections reach different servers,
    * because reads could then be stale.
    */
   async reader(): Promise<RedisLink> {
     const { reads, writes } = this;
     if (writes?.ready && reads.ready && reads.runId !== writes.runId) {
       reads.drop('the Redis primary has changed');
-      throw new StoreAwayError('the Redis primary has changed, and the read connection is reconnecting');
+      throw new StoreUnavailableError('the Redis primary has changed, and the read connection is reconnecting');
     }
     await this.#verify(reads);
     return reads;

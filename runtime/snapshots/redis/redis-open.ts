@@ -4,15 +4,15 @@ import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
 import { slotsOf } from '../slots.js';
-import { StoreAwayError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
+import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
 import type { StoreLimits } from '../store-limits.js';
 import { type ClusterRecord, readOrCreateClusterRecord, CREATE_CLUSTER, type SlotsOfTypes } from './cluster-record.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from './commit-script.js';
 import { connectionName } from './connection-names.js';
 import type { Durability } from './durability.js';
-import { CLAIM, RAISE, RELEASE, SET_GUARDS, SWAP_GUARDS } from './ownership-scripts.js';
+import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS, SWAP_GUARDS } from './ownership-scripts.js';
 import { PAGE, READ_ASKS, READ_LOG, READ_PAST } from './read-scripts.js';
-import { ADD_TYPE, KEEP_RECORD, PUT_RECORD } from './record-scripts.js';
+import { ADD_TYPE, PUT_RECORD_IF_ABSENT, PUT_RECORD } from './record-scripts.js';
 import { clusterTag } from './redis-keys.js';
 import { type RedisAccess, RedisLink } from './redis-link.js';
 import { checkServer, AOF_REPLAY_CHECK, SETTINGS, type ServerSettings } from './server-info.js';
@@ -53,9 +53,9 @@ const WRITE_SCRIPTS = [
   RELEASE,
   SET_GUARDS,
   SWAP_GUARDS,
-  RAISE,
+  BUMP_GENERATION,
   ADD_TYPE,
-  KEEP_RECORD,
+  PUT_RECORD_IF_ABSENT,
   PUT_RECORD,
   CREATE_CLUSTER,
 ];
@@ -120,5 +120,5 @@ async function readSettings(link: RedisLink, cluster: string): Promise<ServerSet
 const toUnusableError = (error: Error) =>
   new StoreUnusableError(
     `failed to open the store: ${error.message}`,
-    error instanceof StoreAwayError || error instanceof UnknownOutcomeError,
+    error instanceof StoreUnavailableError || error instanceof UnknownOutcomeError,
   );

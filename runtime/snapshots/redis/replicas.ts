@@ -5,7 +5,7 @@
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import { SystemTurn } from '../../process/turn.js';
-import { StoreAwayError, UnknownOutcomeError } from '../snapshot-store.js';
+import { StoreUnavailableError, UnknownOutcomeError } from '../snapshot-store.js';
 import type { Durability } from './durability.js';
 import type { RedisLink } from './redis-link.js';
 
@@ -55,10 +55,10 @@ export class Replicas {
     return this.#pendingWait;
   }
 
-  /** Throws StoreAwayError while the replicas are behind. */
+  /** Throws StoreUnavailableError while the replicas are behind. */
   assertWritable(): void {
     if (this.#behind)
-      throw new StoreAwayError(
+      throw new StoreUnavailableError(
         `fewer than the required ${this.#count} replicas of ${this.link.where} are confirming writes`,
       );
   }

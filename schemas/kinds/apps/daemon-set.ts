@@ -9,12 +9,12 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import type { DefaultedObject, Input, InputObject } from '../input.js';
-import { amountOf, checkIntOrPercent, checkNotAboveAll } from '../int-or-percent.js';
+import { amountOf, checkIntOrPercent, checkAtMost100Percent } from '../int-or-percent.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { SPEC, STATUS } from '../pod/pod-path.js';
-import { checkLastingTemplate } from '../pod/pod-validation.js';
-import { STATUS_APART } from '../status-apart.js';
+import { checkLongRunningTemplate } from '../pod/pod-validation.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 import {
   checkCollisionCount,
   checkNotEmpty,
@@ -62,8 +62,8 @@ function checkRollingUpdate(
   const [unavailable, surge] = [path.child('maxUnavailable'), path.child('maxSurge')];
   checkIntOrPercent(errors, unavailable, maxUnavailable);
   checkIntOrPercent(errors, surge, maxSurge);
-  checkNotAboveAll(errors, unavailable, maxUnavailable);
-  checkNotAboveAll(errors, surge, maxSurge);
+  checkAtMost100Percent(errors, unavailable, maxUnavailable);
+  checkAtMost100Percent(errors, surge, maxSurge);
   const [hasUnavailable, hasSurge] = [amountOf(maxUnavailable) !== 0, amountOf(maxSurge) !== 0];
   if (hasUnavailable && hasSurge) {
     errors.push(invalid(surge, maxSurge, 'may not be set when maxUnavailable is non-zero'));
@@ -86,7 +86,7 @@ function validate({ metadata, spec }: DaemonSetInput): FieldError[] {
   errors.push(...found);
   if (found.length === 0) checkSelected(errors, spec);
   checkNotEmpty(errors, spec.selector, 'daemonset');
-  checkLastingTemplate(errors, TEMPLATE, spec.template ?? {}, 'DaemonSet');
+  checkLongRunningTemplate(errors, TEMPLATE, spec.template ?? {}, 'DaemonSet');
   checkNotNegative(errors, SPEC, 'minReadySeconds', spec.minReadySeconds);
   checkStrategy(errors, spec.updateStrategy ?? {});
   checkNotNegative(errors, SPEC, 'revisionHistoryLimit', spec.revisionHistoryLimit);
@@ -120,13 +120,13 @@ export const daemonSet = defineKind<DaemonSetInput>({
     setTemplateGeneration(object, Math.max(1, templateGenerationOf(object)));
   },
   prepareForUpdate(next, previous) {
-    STATUS_APART.prepareForUpdate(next, previous);
+    STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
     applyDefaults(next); // A template that only lacks its defaults has not changed.
     const isSame = deepEqual(next.spec.template, previous.spec.template);
     setTemplateGeneration(next, templateGenerationOf(previous) + (isSame ? 0 : 1));
   },
   prepareForStatusUpdate(next, previous) {
-    STATUS_APART.prepareForStatusUpdate(next, previous);
+    STATUS_SUBRESOURCE_RULES.prepareForStatusUpdate(next, previous);
     setTemplateGeneration(next, templateGenerationOf(previous));
   },
   validate,

@@ -7,7 +7,7 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import type { DefaultedObject, Input, InputObject } from '../input.js';
-import { amountOf, checkIntOrPercent, checkNotAboveAll } from '../int-or-percent.js';
+import { amountOf, checkIntOrPercent, checkAtMost100Percent } from '../int-or-percent.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
@@ -56,7 +56,7 @@ function checkRollingUpdate(
   if (amountOf(maxUnavailable) === 0 && amountOf(maxSurge) === 0) {
     errors.push(invalid(unavailable, maxUnavailable, 'may not be 0 when `maxSurge` is 0'));
   }
-  checkNotAboveAll(errors, unavailable, maxUnavailable);
+  checkAtMost100Percent(errors, unavailable, maxUnavailable);
 }
 
 function checkStrategy(errors: Errors, { type, rollingUpdate }: Input<IDeploymentStrategy>): void {

@@ -10,9 +10,9 @@ import type { DefaultedObject, InputObject } from '../input.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
-import { checkLastingTemplate } from '../pod/pod-validation.js';
+import { checkLongRunningTemplate } from '../pod/pod-validation.js';
 import { scaleSubresource } from '../scale.js';
-import { STATUS_APART } from '../status-apart.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 import {
   checkReplicaStatus,
   containerCells,
@@ -53,7 +53,7 @@ function validate({ metadata, spec }: DefaultedObject<IReplicationController>): 
     const at = TEMPLATE.child('metadata').child('labels');
     errors.push(invalid(at, labels ?? null, '`selector` does not match template `labels`'));
   }
-  checkLastingTemplate(errors, TEMPLATE, template, 'ReplicationController');
+  checkLongRunningTemplate(errors, TEMPLATE, template, 'ReplicationController');
   return errors;
 }
 
@@ -76,7 +76,7 @@ export const replicationController = defineKind<DefaultedObject<IReplicationCont
   prepareForCreate(object) {
     object.status = { replicas: 0 };
   },
-  ...STATUS_APART,
+  ...STATUS_SUBRESOURCE_RULES,
   validate,
   validateStatusUpdate: ({ status = {} }) => checkReplicaStatus(status, COUNTS, PARTS),
   warningsOf: (object, previous) => [

@@ -9,11 +9,11 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label } from '../../meta/names.js';
 import type { DefaultedObject, Input } from '../input.js';
 import { checkClaimSpec } from '../pod/claim-spec.js';
-import { amountOf, checkIntOrPercent, checkNotAboveAll } from '../int-or-percent.js';
+import { amountOf, checkIntOrPercent, checkAtMost100Percent } from '../int-or-percent.js';
 import { checkLabel, checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
-import { checkLasting, checkPodTemplate } from '../pod/pod-validation.js';
-import { judgedFirst } from '../update-order.js';
+import { checkLongRunning, checkPodTemplate } from '../pod/pod-validation.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 import { checkSelector, TEMPLATE } from '../pod/workload-template.js';
 
 type StatefulSetInput = DefaultedObject<IStatefulSet>;
@@ -41,7 +41,7 @@ function checkStrategy(errors: Errors, strategy: Input<IStatefulSetUpdateStrateg
     const unavailable = at.child('maxUnavailable');
     checkIntOrPercent(errors, unavailable, maxUnavailable);
     if (amountOf(maxUnavailable) === 0) errors.push(invalid(unavailable, maxUnavailable, 'cannot be 0'));
-    checkNotAboveAll(errors, unavailable, maxUnavailable);
+    checkAtMost100Percent(errors, unavailable, maxUnavailable);
   }
 }
 
@@ -87,7 +87,7 @@ export function validateStatefulSet(object: StatefulSetInput): FieldError[] {
   if (checkSelector(errors, spec, { workload: 'statefulset', unusable: '' })) {
     checkPodTemplate(errors, TEMPLATE, withClaims(spec));
   }
-  checkLasting(errors, TEMPLATE, spec.template ?? {}, 'StatefulSet');
+  checkLongRunning(errors, TEMPLATE, spec.template ?? {}, 'StatefulSet');
   return errors;
 }
 
@@ -111,4 +111,4 @@ function validateChange({ spec }: StatefulSetInput, previous: StatefulSetInput):
   return [forbidden(SPEC, `updates to statefulset spec for fields other than ${mutable} are forbidden`)];
 }
 
-export const validateStatefulSetUpdate = judgedFirst(validateStatefulSet, validateChange);
+export const validateStatefulSetUpdate = withObjectErrorsFirst(validateStatefulSet, validateChange);

@@ -8,7 +8,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } fr
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { scaleSubresource } from '../scale.js';
 import { CLAIMS, validateStatefulSet, validateStatefulSetUpdate } from './stateful-set-validation.js';
-import { STATUS_APART } from '../status-apart.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 import {
   checkCollisionCount,
   checkReplicaStatus,
@@ -101,10 +101,10 @@ export const statefulSet = defineKind<StatefulSetInput>({
     dropMaxUnavailable(object);
   },
   prepareForUpdate(next, previous) {
-    STATUS_APART.prepareForUpdate(next, previous);
+    STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
     dropMaxUnavailable(next, previous);
   },
-  prepareForStatusUpdate: STATUS_APART.prepareForStatusUpdate,
+  prepareForStatusUpdate: STATUS_SUBRESOURCE_RULES.prepareForStatusUpdate,
   validate: validateStatefulSet,
   validateUpdate: validateStatefulSetUpdate,
   validateStatusUpdate,

@@ -11,7 +11,7 @@ import { checkMetrics, checkTarget } from './hpa-metrics.js';
 import { checkBehavior, defaultBehavior } from './hpa-behavior.js';
 import { checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { SPEC, STATUS } from '../pod/pod-path.js';
-import { STATUS_APART } from '../status-apart.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const DEFAULT_UTILIZATION = 80;
@@ -69,7 +69,7 @@ export const horizontalPodAutoscaler = defineKind<DefaultedObject<IHorizontalPod
   prepareForCreate(object) {
     object.status = { desiredReplicas: 0 };
   },
-  ...STATUS_APART,
+  ...STATUS_SUBRESOURCE_RULES,
   validate,
   validateStatusUpdate({ status = {} }) {
     const errors: Errors = [];

@@ -10,7 +10,7 @@ import { ratcheted } from '../ratcheting.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkEnum, checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';
-import { STATUS_APART } from '../status-apart.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 import { printableSelector, templateCells, templateColumns, jobNameWarnings } from '../pod/workload-template.js';
 import { findScheduleError } from './cron-schedule.js';
 import { checkJobSpec, defaultJobTemplate } from './job-spec.js';
@@ -89,9 +89,9 @@ export const cronJob = defineKind<CronJobInput>({
     object.status = {};
     dropScheduledSince(object);
   },
-  ...STATUS_APART,
+  ...STATUS_SUBRESOURCE_RULES,
   prepareForUpdate(next, previous, context) {
-    STATUS_APART.prepareForUpdate(next, previous);
+    STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
     if (context) keepScheduledSince(next, previous, context.nowMs);
   },
   validate,

@@ -12,8 +12,8 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } fr
 import type { Input, InputObject, JobInput } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';
-import { STATUS_APART } from '../status-apart.js';
-import { judgedFirst } from '../update-order.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 import {
   checkSelected,
   SELECTOR,
@@ -161,9 +161,9 @@ export const job = defineKind<JobInput>({
     object.spec ??= {};
     if (!object.spec.manualSelector) generateSelector(object);
   },
-  ...STATUS_APART,
+  ...STATUS_SUBRESOURCE_RULES,
   validate,
-  validateUpdate: judgedFirst(validate, validateChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateChange),
   validateStatusUpdate: validateJobStatusUpdate,
   warningsOf: (object, previous) => [
     ...(previous ? [] : jobNameWarnings(object)),

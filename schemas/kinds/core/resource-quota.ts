@@ -12,7 +12,7 @@ import { type Path, SPEC, STATUS } from '../pod/pod-path.js';
 import { canonicalizeResources, type ResourceList } from '../pod/pod-resource-defaults.js';
 import { checkScopes } from './quota-scopes.js';
 import { checkResourceName, isQuotaResource, isWholeResource } from '../resource-names.js';
-import { STATUS_APART } from '../status-apart.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 
 type ResourceQuotaInput = InputObject<IResourceQuota>;
 
@@ -86,7 +86,7 @@ export const resourceQuota = defineKind<ResourceQuotaInput>({
   prepareForCreate(object) {
     object.status = {};
   },
-  ...STATUS_APART,
+  ...STATUS_SUBRESOURCE_RULES,
   validate,
   validateUpdate,
   validateStatusUpdate({ status = {} }) {

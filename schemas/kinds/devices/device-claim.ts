@@ -21,7 +21,7 @@ import { checkLabel, checkSubdomain, type Errors } from '../pod/pod-field-rules.
 import type { Path } from '../pod/pod-path.js';
 
 /** The fields of an exact request or of a subrequest. */
-type Wish = Partial<IExactDeviceRequest & IDeviceSubRequest>;
+type RequestDetails = Partial<IExactDeviceRequest & IDeviceSubRequest>;
 /** The names of a claim's requests, each with the names of its subrequests. */
 export type RequestNames = ReadonlyMap<string, readonly string[]>;
 
@@ -32,7 +32,7 @@ const ONE_OF = 'exactly one of `exactly` or `firstAvailable` is required';
 const BAD_REFERENCE =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-function defaultWish(wish: Wish): void {
+function defaultRequestDetails(wish: RequestDetails): void {
   wish.allocationMode ??= 'ExactCount';
   if (wish.allocationMode === 'ExactCount') wish.count ||= 1;
   for (const toleration of wish.tolerations ?? []) toleration.operator ||= 'Equal';
@@ -41,12 +41,16 @@ function defaultWish(wish: Wish): void {
 /** Applies the defaults in place. */
 export function defaultDeviceClaim(claim: IDeviceClaim | undefined): void {
   for (const { exactly, firstAvailable } of claim?.requests ?? []) {
-    if (exactly) defaultWish(exactly);
-    firstAvailable?.forEach(defaultWish);
+    if (exactly) defaultRequestDetails(exactly);
+    firstAvailable?.forEach(defaultRequestDetails);
   }
 }
 
-function checkCount(errors: Errors, path: Path, { allocationMode: mode = '' as never, count = 0 }: Wish): void {
+function checkCount(
+  errors: Errors,
+  path: Path,
+  { allocationMode: mode = '' as never, count = 0 }: RequestDetails,
+): void {
   const at = path.child('count');
   if (mode === 'All') {
     if (count !== 0) errors.push(invalid(at, count, "must not be specified when allocationMode is 'All'"));
@@ -57,7 +61,7 @@ function checkCount(errors: Errors, path: Path, { allocationMode: mode = '' as n
   }
 }
 
-function checkWish(errors: Errors, path: Path, wish: Wish): void {
+function checkRequestDetails(errors: Errors, path: Path, wish: RequestDetails): void {
   const { deviceClassName } = wish;
   if (deviceClassName) checkSubdomain(errors, path, 'deviceClassName', deviceClassName);
   else errors.push(required(path.child('deviceClassName')));
@@ -75,11 +79,11 @@ function checkRequest(
   if (exactly && firstAvailable?.length) {
     errors.push(invalid(path, undefined, `${ONE_OF}, but multiple fields are set`));
   } else if (exactly) {
-    checkWish(errors, path.child('exactly'), exactly);
+    checkRequestDetails(errors, path.child('exactly'), exactly);
   } else if (firstAvailable?.length) {
     const checkChoice = (choice: IDeviceSubRequest, at: Path) => {
       checkLabel(errors, at, 'name', choice.name ?? '');
-      checkWish(errors, at, choice);
+      checkRequestDetails(errors, at, choice);
     };
     checkList(errors, path.child('firstAvailable'), firstAvailable, CHOICES_MAX, checkChoice, (choice) => choice.name);
   } else {

@@ -143,7 +143,7 @@ export function checkTaintEffect(errors: Errors, path: Path, effect = ''): void 
   else if (!TAINT_EFFECTS.includes(effect)) errors.push(notSupported(path, effect, TAINT_EFFECTS));
 }
 
-type Wishes = readonly { exactly?: { adminAccess?: boolean } }[] | undefined;
+type DeviceRequests = readonly { exactly?: { adminAccess?: boolean } }[] | undefined;
 
 /**
  * Returns the path of the first field that requests admin access, in a claim, a claim template or (for target `status`)
@@ -156,7 +156,7 @@ export function adminAccessPath(object: KubeObject, target: string): Path | unde
     const path = STATUS.child('allocation').child('devices').child('results');
     return at < 0 ? undefined : path.index(at).child('adminAccess');
   }
-  const requests: Wishes = (object['spec']?.spec ?? object['spec'])?.devices?.requests;
+  const requests: DeviceRequests = (object['spec']?.spec ?? object['spec'])?.devices?.requests;
   const at = (requests ?? []).findIndex(({ exactly }) => exactly?.adminAccess);
   return at < 0 ? undefined : SPEC.child('devices').child('requests').index(at).child('adminAccess');
 }

@@ -9,7 +9,7 @@ import type { Path } from '../pod/pod-path.js';
 import { checkNodeSelector } from '../pod/pod-scheduling.js';
 
 /** The fields that select the nodes from which a device or a whole slice is accessible. */
-type Places = Pick<IDevice, 'nodeName' | 'nodeSelector' | 'allNodes'>;
+type NodeSelection = Pick<IDevice, 'nodeName' | 'nodeSelector' | 'allNodes'>;
 
 const ENTRIES_MAX = 32;
 const VALUE_BYTES_MAX = 64;
@@ -23,10 +23,15 @@ const SEMVER = new RegExp(
   `^${NUMBER}\\.${NUMBER}\\.${NUMBER}(-${PRERELEASE}(\\.${PRERELEASE})*)?(\\+${BUILD}(\\.${BUILD})*)?$`,
 );
 const PER_DEVICE = 'is set to true in the ResourceSlice spec';
-const ONE_PLACE = `exactly one of \`nodeName\`, \`nodeSelector\`, or \`allNodes\` is required when \`perDeviceNodeSelection\` ${PER_DEVICE}`;
+const ONE_NODE_SELECTION = `exactly one of \`nodeName\`, \`nodeSelector\`, or \`allNodes\` is required when \`perDeviceNodeSelection\` ${PER_DEVICE}`;
 
 /** Validates the node selection fields and returns the names of those that are set. The caller requires exactly one. */
-export function checkPlaces(errors: Errors, path: Path, places: Places, whenEmpty: string): string[] {
+export function checkNodeSelectionFields(
+  errors: Errors,
+  path: Path,
+  places: NodeSelection,
+  whenEmpty: string,
+): string[] {
   const { nodeName, nodeSelector, allNodes } = places;
   const found: string[] = [];
   if (nodeName !== undefined) {
@@ -45,16 +50,16 @@ export function checkPlaces(errors: Errors, path: Path, places: Places, whenEmpt
   return found;
 }
 
-function checkPlace(errors: Errors, path: Path, device: IDevice, isPerDevice: boolean): void {
+function checkDeviceNodeSelection(errors: Errors, path: Path, device: IDevice, isPerDevice: boolean): void {
   const { nodeName, nodeSelector, allNodes } = device;
   if (!isPerDevice) {
     if (nodeName === undefined && nodeSelector === undefined && allNodes === undefined) return;
     const why = `\`nodeName\`, \`nodeSelector\` and \`allNodes\` can only be set if \`perDeviceNodeSelection\` ${PER_DEVICE}`;
     return void errors.push(invalid(path, undefined, why));
   }
-  const found = checkPlaces(errors, path, device, 'must not be empty');
-  if (found.length === 0) errors.push(required(path, ONE_PLACE));
-  else if (found.length > 1) errors.push(invalid(path, `{${found.join(', ')}}`, ONE_PLACE));
+  const found = checkNodeSelectionFields(errors, path, device, 'must not be empty');
+  if (found.length === 0) errors.push(required(path, ONE_NODE_SELECTION));
+  else if (found.length > 1) errors.push(invalid(path, `{${found.join(', ')}}`, ONE_NODE_SELECTION));
 }
 
 function checkAttribute(errors: Errors, path: Path, attribute: IDeviceAttribute): void {
@@ -128,6 +133,6 @@ export function checkDevice(errors: Errors, path: Path, device: IDevice, isPerDe
     ({ counterSet, counters }, at) => checkCounterSet(errors, at, 'counterSet', counterSet, counters),
     ({ counterSet }) => counterSet,
   );
-  checkPlace(errors, path, device, isPerDevice);
+  checkDeviceNodeSelection(errors, path, device, isPerDevice);
   checkBindingConditions(errors, path, device);
 }

@@ -23,7 +23,7 @@ function validate({ metadata, spec }: ResourceClaim): FieldError[] {
 }
 
 /** Drops the status of deallocated devices, so that drivers don't have to remove it. */
-function withoutReturned(next: ResourceClaim, previous: ResourceClaim): IResourceClaimStatus {
+function withoutDeallocated(next: ResourceClaim, previous: ResourceClaim): IResourceClaimStatus {
   const { devices, ...status } = next.status ?? {};
   const allocated = (claim: ResourceClaim) => (claim.status?.allocation?.devices?.results ?? []).map(deviceIdOf);
   const kept = allocated(next);
@@ -62,7 +62,7 @@ export const resourceClaim = defineKind<ResourceClaim>({
   prepareForStatusUpdate(next: ResourceClaim, previous: ResourceClaim) {
     next.spec = previous.spec;
     next.metadata = previous.metadata;
-    next.status = withoutReturned(next, previous);
+    next.status = withoutDeallocated(next, previous);
   },
   validate,
   validateUpdate(next: ResourceClaim, previous: ResourceClaim) {

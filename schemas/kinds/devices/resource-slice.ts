@@ -7,7 +7,7 @@ import { dns1123Subdomain } from '../../meta/names.js';
 import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
-import { checkCounterSet, checkDevice, checkPlaces } from './device.js';
+import { checkCounterSet, checkDevice, checkNodeSelectionFields } from './device.js';
 import { checkDriverName, checkList, checkPoolName, DEVICE_GROUP } from './device-rules.js';
 import type { RuleContext } from '../kind.js';
 import type { Errors } from '../pod/pod-field-rules.js';
@@ -21,7 +21,8 @@ const DEVICES_MAX = 128;
 const INTRICATE_DEVICES_MAX = 64;
 const COUNTER_SETS_MAX = 8;
 const UNSET_OR_NOT_EMPTY = 'must be either unset or set to a non-empty string';
-const ONE_PLACE = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required';
+const ONE_NODE_SELECTION =
+  'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required';
 /** List-valued attributes. In v1.36 they are alpha, as is `nodeAllocatableResourceMappings`. */
 const LISTS = ['bools', 'ints', 'strings', 'versions'] as const;
 
@@ -49,8 +50,8 @@ function checkPool(errors: Errors, pool: Partial<IResourcePool>): void {
   }
 }
 
-function checkPlace(errors: Errors, spec: Partial<IResourceSliceSpec>): void {
-  const found = checkPlaces(errors, SPEC, spec, UNSET_OR_NOT_EMPTY);
+function checkSliceNodeSelection(errors: Errors, spec: Partial<IResourceSliceSpec>): void {
+  const found = checkNodeSelectionFields(errors, SPEC, spec, UNSET_OR_NOT_EMPTY);
   const terms = spec.nodeSelector?.nodeSelectorTerms;
   if (spec.nodeSelector && terms?.length !== 1) {
     const at = SPEC.child('nodeSelector').child('nodeSelectorTerms');
@@ -60,9 +61,9 @@ function checkPlace(errors: Errors, spec: Partial<IResourceSliceSpec>): void {
   else if (spec.perDeviceNodeSelection === false) {
     errors.push(invalid(SPEC.child('perDeviceNodeSelection'), false, 'must be either unset or set to true'));
   }
-  if (found.length === 0) errors.push(required(SPEC, ONE_PLACE));
+  if (found.length === 0) errors.push(required(SPEC, ONE_NODE_SELECTION));
   else if (found.length > 1) {
-    errors.push(invalid(SPEC, `{${found.join(', ')}}`, `${ONE_PLACE}, but multiple fields are set`));
+    errors.push(invalid(SPEC, `{${found.join(', ')}}`, `${ONE_NODE_SELECTION}, but multiple fields are set`));
   }
 }
 
@@ -73,7 +74,7 @@ function validate({ metadata, spec = {} }: ResourceSlice): FieldError[] {
   const { devices, sharedCounters } = spec;
   checkDriverName(errors, SPEC.child('driver'), spec.driver);
   checkPool(errors, spec.pool ?? {});
-  checkPlace(errors, spec);
+  checkSliceNodeSelection(errors, spec);
   if (sharedCounters && devices) errors.push(invalid(SPEC, '', 'only one of `sharedCounters` or `devices` is allowed'));
   const isPerDevice = spec.perDeviceNodeSelection === true;
   const devicesMax = devices?.some(isIntricate) ? INTRICATE_DEVICES_MAX : DEVICES_MAX;

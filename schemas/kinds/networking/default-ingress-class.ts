@@ -4,7 +4,7 @@ import { isMarked, newestDefault } from '../newest-default.js';
 
 const DEFAULT_MARK = 'ingressclass.kubernetes.io/is-default-class';
 /** The controller name in Troupe's IngressClasses and GatewayClasses. */
-export const EDGE_CONTROLLER = 'troupe.dev/edge';
+export const INGRESS_PROXY_CONTROLLER = 'troupe.dev/edge';
 
 export const isDefaultIngressClass = (object: Pick<KubeObject, 'metadata'>): boolean =>
   isMarked(object, [DEFAULT_MARK]);
@@ -13,16 +13,16 @@ export const isDefaultIngressClass = (object: Pick<KubeObject, 'metadata'>): boo
 export const defaultIngressClassOf = (classes: readonly KubeObject[]): KubeObject | undefined =>
   newestDefault(classes, [DEFAULT_MARK]);
 
-export const edgeClass = (isDefault: boolean) => ({
+export const builtInIngressClass = (isDefault: boolean) => ({
   apiVersion: 'networking.k8s.io/v1',
   kind: 'IngressClass',
   metadata: { name: 'troupe', ...(isDefault && { annotations: { [DEFAULT_MARK]: 'true' } }) },
-  spec: { controller: EDGE_CONTROLLER },
+  spec: { controller: INGRESS_PROXY_CONTROLLER },
 });
 
-export const edgeGatewayClass = () => ({
+export const builtInGatewayClass = () => ({
   apiVersion: 'gateway.networking.k8s.io/v1',
   kind: 'GatewayClass',
   metadata: { name: 'troupe' },
-  spec: { controllerName: EDGE_CONTROLLER },
+  spec: { controllerName: INGRESS_PROXY_CONTROLLER },
 });

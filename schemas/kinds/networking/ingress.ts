@@ -25,7 +25,7 @@ const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 export const CLASS_ANNOTATION = 'kubernetes.io/ingress.class';
 const PATH_TYPES = ['Exact', 'ImplementationSpecific', 'Prefix'];
 const BAD_SEQUENCES = ['//', '/./', '/../', '%2f', '%2F'];
-const BAD_ENDS = ['/..', '/.'];
+const BAD_SUFFIXES = ['/..', '/.'];
 const HOSTS_SHOWN_MAX = 3;
 
 function checkService(errors: FieldError[], service: NonNullable<Backend['service']>, path: string): void {
@@ -54,7 +54,7 @@ function checkPathText(errors: FieldError[], { path = '', pathType }: HttpPath, 
   for (const text of BAD_SEQUENCES) {
     if (path.includes(text)) errors.push(invalid(at, path, `must not contain '${text}'`));
   }
-  for (const text of BAD_ENDS) if (path.endsWith(text)) errors.push(invalid(at, path, `cannot end with '${text}'`));
+  for (const text of BAD_SUFFIXES) if (path.endsWith(text)) errors.push(invalid(at, path, `cannot end with '${text}'`));
 }
 
 function checkHttpPath(errors: FieldError[], entry: HttpPath, at: string): void {

@@ -8,7 +8,7 @@ import { quoted } from '../../go/quote.js';
 const BAD_IP = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
 const BAD_CIDR = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 
-const GOOD: readonly string[] = Object.freeze([]);
+const VALID: readonly string[] = Object.freeze([]);
 
 /** Rejects leading zeros, which some parsers read as octal. */
 const usualIpv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
@@ -31,7 +31,7 @@ export function looseIp(text: string): readonly string[] {
     case 'mapped':
       return ['must not be an IPv4-mapped IPv6 address'];
     default:
-      return GOOD;
+      return VALID;
   }
 }
 
@@ -40,7 +40,7 @@ export function canonicalIp(text: string): readonly string[] {
   const messages = looseIp(text);
   if (messages.length > 0) return messages;
   const canonical = ipText(parseIp(text)!);
-  return text === canonical ? GOOD : [`must be in canonical form (${quoted(canonical)})`];
+  return text === canonical ? VALID : [`must be in canonical form (${quoted(canonical)})`];
 }
 
 /** For legacy fields, which accept non-canonical IPv6 notation. */
@@ -51,7 +51,7 @@ export function looseCidr(text: string): readonly string[] {
     return ['must not have leading 0s in IP or prefix length'];
   }
   if (range.address.notation === 'mapped') return ['must not have an IPv4-mapped IPv6 address'];
-  return range.address.value === range.base ? GOOD : ['must not have bits set beyond the prefix length'];
+  return range.address.value === range.base ? VALID : ['must not have bits set beyond the prefix length'];
 }
 
 /** For newer fields, which require the canonical form. */
@@ -59,7 +59,7 @@ export function canonicalCidr(text: string): readonly string[] {
   const messages = looseCidr(text);
   if (messages.length > 0) return messages;
   const canonical = ipRangeText(parseIpRange(text)!);
-  return text === canonical ? GOOD : [`must be in canonical form (${quoted(canonical)})`];
+  return text === canonical ? VALID : [`must be in canonical form (${quoted(canonical)})`];
 }
 
 /** For the address of an interface: a canonical address with a prefix length, which may have bits beyond the prefix. */
@@ -67,7 +67,7 @@ export function interfaceAddress(text: string): readonly string[] {
   const range = parseIpRange(text);
   if (!range) return ['must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)'];
   const canonical = `${ipText(range.address)}/${range.bits}`;
-  return text === canonical ? GOOD : [`must be in canonical form (${quoted(canonical)})`];
+  return text === canonical ? VALID : [`must be in canonical form (${quoted(canonical)})`];
 }
 
 /** Whether the text is a loopback address. */
@@ -89,7 +89,7 @@ export function endpointIp(text: string): readonly string[] {
     return ['may not be in the link-local range (169.254.0.0/16, fe80::/10)'];
   }
   const isMulticast = isV4 ? top(24) === 0xe00000n : top(8) === 0xffn && (top(16) & 15n) === 2n;
-  return isMulticast ? ['may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)'] : GOOD;
+  return isMulticast ? ['may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)'] : VALID;
 }
 
 /** Returns warnings about an address that is accepted but not in canonical form. */

@@ -3,7 +3,7 @@
  * ports.
  */
 import type { Service } from '../../meta/object.js';
-import { hasAddress, isReachedFromOutside, type ServicePort } from './service-spec.js';
+import { hasAddress, isExternallyAccessible, type ServicePort } from './service-spec.js';
 
 const AFFINITY_TIMEOUT_SECONDS = 10_800;
 
@@ -30,7 +30,7 @@ export function applyServiceDefaults(service: Service): void {
     spec.sessionAffinityConfig = { clientIP: { timeoutSeconds: AFFINITY_TIMEOUT_SECONDS } };
   }
   if (spec.ports) for (const port of spec.ports) defaultPort(port);
-  if (isReachedFromOutside(spec)) spec.externalTrafficPolicy ||= 'Cluster';
+  if (isExternallyAccessible(spec)) spec.externalTrafficPolicy ||= 'Cluster';
   if (hasAddress(spec)) spec.internalTrafficPolicy ??= 'Cluster';
   if (spec.type === 'LoadBalancer') spec.allocateLoadBalancerNodePorts ??= true;
   defaultIngress(service);

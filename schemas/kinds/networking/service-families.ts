@@ -23,13 +23,14 @@ export function keepsPreference(spec: ServiceSpec, old: ServiceSpec | undefined)
 
 function policyOf(spec: ServiceSpec, old: ServiceSpec | undefined): ServiceSpec['ipFamilyPolicy'] {
   if (old?.ipFamilyPolicy) return old.ipFamilyPolicy;
-  return isOpen(spec) ? 'RequireDualStack' : 'SingleStack';
+  return isHeadlessWithoutSelector(spec) ? 'RequireDualStack' : 'SingleStack';
 }
 
 /** For a headless Service without a selector, the IP families depend only on its manually managed endpoints. */
-const isOpen = (spec: ServiceSpec) => spec.clusterIP === NO_ADDRESS && Object.keys(spec.selector ?? {}).length === 0;
+const isHeadlessWithoutSelector = (spec: ServiceSpec) =>
+  spec.clusterIP === NO_ADDRESS && Object.keys(spec.selector ?? {}).length === 0;
 
-function reduce(errors: FieldError[], spec: ServiceSpec, old: ServiceSpec): void {
+function downgradeToSingleStack(errors: FieldError[], spec: ServiceSpec, old: ServiceSpec): void {
   if (spec.ipFamilyPolicy === 'SingleStack') {
     if (sameAddresses(spec, old) && spec.clusterIPs) spec.clusterIPs = spec.clusterIPs.slice(0, 1);
     if (sameFamilies(spec, old) && spec.ipFamilies) spec.ipFamilies = spec.ipFamilies.slice(0, 1);
@@ -79,7 +80,7 @@ function checkCluster(errors: FieldError[], spec: ServiceSpec, cluster: readonly
  * Fills in `ipFamilyPolicy` and `ipFamilies` in place, and returns the errors that Kubernetes reports before all
  * others. `cluster` lists the families of the cluster's Service CIDRs, primary first. `old` is undefined for a create.
  */
-export function settleFamilies(
+export function resolveIpFamilies(
   spec: ServiceSpec,
   old: ServiceSpec | undefined,
   cluster: readonly IpFamily[],
@@ -88,11 +89,11 @@ export function settleFamilies(
   spec.ipFamilyPolicy ??= policyOf(spec, old);
   const errors = serviceAddressErrors(spec);
   if (errors.length > 0) return errors;
-  if (old) reduce(errors, spec, old);
+  if (old) downgradeToSingleStack(errors, spec, old);
   checkSingle(errors, spec);
   inferFamilies(errors, spec, cluster);
   if (errors.length > 0) return errors;
-  const open = isOpen(spec);
+  const open = isHeadlessWithoutSelector(spec);
   if (!open) checkCluster(errors, spec, cluster);
   if (errors.length > 0) return errors;
   const families = spec.ipFamilies?.length ? spec.ipFamilies : cluster.slice(0, 1);

@@ -14,7 +14,7 @@ export const isHeadless = ({ clusterIPs }: ServiceSpec) => clusterIPs?.length ==
 /** Whether the Service's type uses node ports. */
 export const hasNodePorts = ({ type }: ServiceSpec) => type === 'NodePort' || type === 'LoadBalancer';
 
-export const isReachedFromOutside = (spec: ServiceSpec) =>
+export const isExternallyAccessible = (spec: ServiceSpec) =>
   hasNodePorts(spec) || (spec.type === 'ClusterIP' && (spec.externalIPs?.length ?? 0) > 0);
 
 /** Whether the Service needs a health check node port, by which load balancers find the nodes that have endpoints. */

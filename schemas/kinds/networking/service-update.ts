@@ -8,7 +8,7 @@ import { applyServiceDefaults } from './service-defaults.js';
 import {
   hasAddress,
   hasNodePorts,
-  isReachedFromOutside,
+  isExternallyAccessible,
   needsHealthCheck,
   type ServicePort,
   type ServiceSpec,
@@ -33,7 +33,7 @@ function withNodePorts(ports: readonly ServicePort[], spec: ServiceSpec, old: Se
 }
 
 /** Keeps allocated values that the update omits, so that the original manifest can be applied again. */
-function keepGiven(spec: ServiceSpec, old: ServiceSpec): void {
+function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
   if (hasAddress(old) && hasAddress(spec)) {
     if (!spec.clusterIP && old.clusterIP) spec.clusterIP = old.clusterIP;
     if (!spec.clusterIPs?.length && old.clusterIPs?.length) spec.clusterIPs = old.clusterIPs;
@@ -70,7 +70,7 @@ function withoutNodePort(port: ServicePort): ServicePort {
  * Drops the fields that only the previous type used. A field that the update also changes is left for validation to
  * reject.
  */
-function dropFormer(spec: ServiceSpec, old: ServiceSpec): void {
+function dropFieldsOfPreviousType(spec: ServiceSpec, old: ServiceSpec): void {
   if (hasAddress(old) && !hasAddress(spec)) {
     drop(spec, old, 'clusterIP', 'clusterIPs');
     drop(spec, old, 'ipFamilies');
@@ -84,7 +84,7 @@ function dropFormer(spec: ServiceSpec, old: ServiceSpec): void {
     drop(spec, old, 'allocateLoadBalancerNodePorts');
     drop(spec, old, 'loadBalancerClass');
   }
-  if (isReachedFromOutside(old) && !isReachedFromOutside(spec)) drop(spec, old, 'externalTrafficPolicy');
+  if (isExternallyAccessible(old) && !isExternallyAccessible(spec)) drop(spec, old, 'externalTrafficPolicy');
 }
 
 /** Modifies `next` in place. Its defaults may not have been applied yet. */
@@ -92,9 +92,9 @@ export function carryOverService(next: Service, previous: Service): void {
   next.spec = { ...next.spec };
   applyServiceDefaults(next);
   const old = previous.spec ?? {};
-  keepGiven(next.spec, old);
+  keepAllocated(next.spec, old);
   alignAddresses(next.spec, old);
-  dropFormer(next.spec, old);
+  dropFieldsOfPreviousType(next.spec, old);
   const { status } = previous;
   next.status = next.spec.type === 'LoadBalancer' && status ? status : { ...status, loadBalancer: {} };
 }

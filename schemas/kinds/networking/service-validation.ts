@@ -13,7 +13,7 @@ import { checkRepeatedPorts, checkServicePorts, oneOf } from './service-port-rul
 import {
   hasAddress,
   isHeadless,
-  isReachedFromOutside,
+  isExternallyAccessible,
   needsHealthCheck,
   NO_ADDRESS,
   type ServiceSpec,
@@ -96,7 +96,7 @@ function checkBalancer(errors: FieldError[], { type, allocateLoadBalancerNodePor
 function checkTraffic(errors: FieldError[], spec: ServiceSpec): void {
   const { externalTrafficPolicy: external, internalTrafficPolicy: internal, healthCheckNodePort: healthPort } = spec;
   const path = 'spec.externalTrafficPolicy';
-  if (isReachedFromOutside(spec)) oneOf(errors, path, external, TRAFFIC_POLICIES);
+  if (isExternallyAccessible(spec)) oneOf(errors, path, external, TRAFFIC_POLICIES);
   else if (external) errors.push(invalid(path, external, 'may only be set for externally-accessible services'));
   const healthPath = 'spec.healthCheckNodePort';
   if (needsHealthCheck(spec)) {

@@ -5,7 +5,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS, wid
 import type { Cell } from '../kind.js';
 import { loadBalancerText, loadBalancerWarnings, serviceStatusErrors } from './load-balancer-status.js';
 import { applyServiceDefaults } from './service-defaults.js';
-import { changesHoldings } from './service-holdings.js';
+import { changesAllocations } from './service-allocations.js';
 import { carryOverService } from './service-update.js';
 import { validateService, validateServiceUpdate } from './service-validation.js';
 import { serviceWarnings } from './service-warnings.js';
@@ -65,7 +65,7 @@ export const service = defineKind<Service>({
   prepareForStatusUpdate(next: Service, previous: Service) {
     next.spec = previous.spec;
   },
-  needsAllocation: changesHoldings,
+  needsAllocation: changesAllocations,
   validate: validateService,
   validateUpdate: validateServiceUpdate,
   validateStatusUpdate: serviceStatusErrors,

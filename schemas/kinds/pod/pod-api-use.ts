@@ -24,7 +24,7 @@ const PROJECTED = [
 ] as const;
 
 /** Returns Kubernetes' name for the first resource that the pod references, if any. */
-export function neededOfApi(pod: Pod): string | undefined {
+export function findApiReference(pod: Pod): string | undefined {
   const { serviceAccountName, resourceClaims, volumes = [] } = pod.spec;
   if (serviceAccountName) return 'serviceaccounts';
   const references = podReferences(pod);

@@ -34,13 +34,13 @@ function noteRestart(tally: Tally, status: Input<IContainerStatus>): void {
   if (finishedAt) tally.restartedAt = Math.max(tally.restartedAt, parseTime(finishedAt) || 0);
 }
 
-function endReason({ reason, signal, exitCode = 0 }: Input<IContainerStateTerminated>): string {
+function terminationReason({ reason, signal, exitCode = 0 }: Input<IContainerStateTerminated>): string {
   return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
 }
 
 /** Returns the status text for an init container that has not completed. */
 function initReason(state: Input<IContainerState> | undefined, index: number, total: number): string {
-  if (state?.terminated) return `Init:${endReason(state.terminated)}`;
+  if (state?.terminated) return `Init:${terminationReason(state.terminated)}`;
   const waiting = state?.waiting?.reason;
   if (waiting && waiting !== 'PodInitializing') return `Init:${waiting}`;
   return `Init:${index}/${total}`;
@@ -77,7 +77,7 @@ function tallyMain(tally: Tally, pod: PodInput): void {
     const { state } = status;
     noteRestart(tally, status);
     if (state?.waiting?.reason) tally.reason = state.waiting.reason;
-    else if (state?.terminated) tally.reason = endReason(state.terminated);
+    else if (state?.terminated) tally.reason = terminationReason(state.terminated);
     else if (status.ready && state?.running) {
       running = true;
       tally.ready++;

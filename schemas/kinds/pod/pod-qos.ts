@@ -18,7 +18,7 @@ const milliOr0 = (quantity: string | number | undefined) =>
   quantity === undefined ? 0 : Math.max(0, milliOf(quantity));
 
 /** A limit without a request counts as the request, even before defaulting. */
-function addHolder(sums: Sums, resources: Input<IResourceRequirements> | undefined): void {
+function addResources(sums: Sums, resources: Input<IResourceRequirements> | undefined): void {
   const limits = resources?.limits;
   const requests = resources?.requests;
   const cpuLimit = milliOr0(limits?.cpu);
@@ -35,10 +35,10 @@ export function qosClassOf(pod: { spec: Input<IPodSpec> }): QosClass {
   const { spec } = pod;
   const sums: Sums = { cpuRequest: 0, cpuLimit: 0, memoryRequest: 0, memoryLimit: 0, allLimited: true };
   // As in Kubernetes, pod-level resources take precedence even if they are empty.
-  if (spec.resources) addHolder(sums, spec.resources);
+  if (spec.resources) addResources(sums, spec.resources);
   else {
-    for (const { resources } of spec.containers ?? []) addHolder(sums, resources);
-    for (const { resources } of spec.initContainers ?? []) addHolder(sums, resources);
+    for (const { resources } of spec.containers ?? []) addResources(sums, resources);
+    for (const { resources } of spec.initContainers ?? []) addResources(sums, resources);
   }
   const { cpuRequest, cpuLimit, memoryRequest, memoryLimit, allLimited } = sums;
   if (cpuRequest === 0 && cpuLimit === 0 && memoryRequest === 0 && memoryLimit === 0) return 'BestEffort';

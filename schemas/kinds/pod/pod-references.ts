@@ -4,7 +4,7 @@
  */
 import type { Pod, Volume } from '../../meta/object.js';
 import { claimsOf } from './pod-claims.js';
-import { mentionedConfig } from './pod-mentions.js';
+import { referencedConfig } from './pod-config-references.js';
 
 /** Returns the Secret with the credentials of a volume's driver. */
 function secretOf(volume: Volume): string | undefined {
@@ -25,7 +25,7 @@ export function podReferences(pod: Pod): string[] {
   const named = (kind: string, names: readonly string[]) =>
     names.map((name) => `${kind}/${metadata.namespace}/${name}`);
   return [
-    ...mentionedConfig(pod),
+    ...referencedConfig(pod),
     ...named(
       'Secret',
       (spec.volumes ?? []).flatMap((volume) => secretOf(volume) || []),

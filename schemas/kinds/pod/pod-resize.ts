@@ -63,13 +63,13 @@ function changesOnlyCpuAndMemory(next: Input<IContainer>, previous: Input<IConta
   return deepEqual(nextRest, previousRest) && areOthersAlike(after, before);
 }
 
-function whyNever(previous: PodInput): string | undefined {
+function findResizeBlocker(previous: PodInput): string | undefined {
   if (previous.metadata.annotations?.[MIRROR] !== undefined) return 'static pods cannot be resized';
   return previous.spec.os?.name === 'windows' ? 'windows pods cannot be resized' : undefined;
 }
 
 /** Validates changes to pod-level resources. */
-function checkWhole(
+function checkPodLevelResources(
   errors: Errors,
   next: Input<IResourceRequirements> | undefined,
   previous: Input<IResourceRequirements> | undefined,
@@ -146,14 +146,14 @@ export const resizeRules: TargetRules<PodInput> = {
   },
 
   validate(next, previous) {
-    const never = whyNever(previous);
+    const never = findResizeBlocker(previous);
     if (never) return [forbidden('', never)];
     const errors: Errors = validatePod(next);
     const qosClass = previous.status?.qosClass ?? qosClassOf(previous);
     if (qosClassOf(next) !== qosClass) {
       errors.push(invalid(SPEC, qosClass, 'Pod QOS Class may not change as a result of resizing'));
     }
-    checkWhole(errors, next.spec.resources, previous.spec.resources);
+    checkPodLevelResources(errors, next.spec.resources, previous.spec.resources);
     checkAll(errors, next.spec, previous.spec);
     return errors;
   },

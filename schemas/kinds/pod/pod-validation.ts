@@ -226,18 +226,18 @@ export function validatePodCreate(pod: PodInput): FieldError[] {
 /**
  * Validates the template of a workload with long-running pods. `kind` is the workload's name in Kubernetes' message.
  */
-export function checkLastingTemplate(
+export function checkLongRunningTemplate(
   errors: Errors,
   path: Path,
   template: Input<IPodTemplateSpec>,
   kind = 'ReplicaSet',
 ): void {
   checkPodTemplate(errors, path, template);
-  checkLasting(errors, path, template, kind);
+  checkLongRunning(errors, path, template, kind);
 }
 
 /** Checks that the template's pods always restart and have no deadline. */
-export function checkLasting(errors: Errors, path: Path, template: Input<IPodTemplateSpec>, kind: string): void {
+export function checkLongRunning(errors: Errors, path: Path, template: Input<IPodTemplateSpec>, kind: string): void {
   const { restartPolicy, activeDeadlineSeconds } = template.spec ?? {};
   const spec = path.child('spec');
   if (restartPolicy && restartPolicy !== 'Always') {

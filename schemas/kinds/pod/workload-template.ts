@@ -15,7 +15,7 @@ import type { Cell, Column } from '../kind.js';
 import { dns1123Label } from '../../meta/names.js';
 import { checkNotNegative, type Errors } from './pod-field-rules.js';
 import { type Path, SPEC, STATUS } from './pod-path.js';
-import { checkLastingTemplate } from './pod-validation.js';
+import { checkLongRunningTemplate } from './pod-validation.js';
 import { unsupportedFieldWarnings } from './pod-unsupported-fields.js';
 import { podSpecWarnings } from './pod-warnings.js';
 
@@ -90,7 +90,7 @@ export function checkSelector(errors: Errors, spec: WorkloadSpec, { workload, un
 /** `spec.selector` and `spec.template` of Deployments and ReplicaSets. */
 export function checkSelectorAndTemplate(errors: Errors, spec: WorkloadSpec): void {
   const isUsable = checkSelector(errors, spec, { workload: 'deployment', unusable: 'invalid label selector' });
-  if (isUsable) checkLastingTemplate(errors, TEMPLATE, spec.template ?? {});
+  if (isUsable) checkLongRunningTemplate(errors, TEMPLATE, spec.template ?? {});
 }
 
 export function checkSelectorUnchanged(next: Workload, previous: Workload): FieldError[] {

@@ -20,10 +20,10 @@ export interface BudgetStatus {
   readonly observedGeneration?: number;
 }
 
-const NOTHING: BudgetStatus = { currentHealthy: 0, desiredHealthy: 0, disruptionsAllowed: 0, expectedPods: 0 };
+const EMPTY_STATUS: BudgetStatus = { currentHealthy: 0, desiredHealthy: 0, disruptionsAllowed: 0, expectedPods: 0 };
 
 export const statusOf = ({ status }: PodDisruptionBudget): BudgetStatus =>
-  ({ ...NOTHING, ...status }) as unknown as BudgetStatus;
+  ({ ...EMPTY_STATUS, ...status }) as unknown as BudgetStatus;
 
 export const BUDGETS = 'poddisruptionbudgets.policy';
 export const DISRUPTION_ALLOWED = 'DisruptionAllowed';
@@ -31,7 +31,7 @@ export const DISRUPTION_ALLOWED = 'DisruptionAllowed';
 export const SYNC_FAILED = 'SyncFailed';
 
 const DISRUPTED_PODS_MAX = 2000;
-const NOW_NOT = "Cannot evict pod as it would violate the pod's disruption budget.";
+const VIOLATES_BUDGET = "Cannot evict pod as it would violate the pod's disruption budget.";
 const MORE_THAN_ONE =
   'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.';
 const UNSEEN_RETRY_SECONDS = 10;
@@ -58,34 +58,34 @@ export function budgetOf(pod: Pod, budgets: Iterable<PodDisruptionBudget>): PodD
 
 /** Whether the pod can be evicted without checking a budget. */
 export function needsNoBudget(pod: Pod): boolean {
-  return isEnding(pod) || (pod.status?.phase ?? 'Pending') === 'Pending';
+  return isTerminatingOrFinished(pod) || (pod.status?.phase ?? 'Pending') === 'Pending';
 }
 
 /** Whether the pod has finished or is being deleted, so that it no longer affects a budget. */
-export const isEnding = ({ metadata, status }: Pod): boolean =>
+export const isTerminatingOrFinished = ({ metadata, status }: Pod): boolean =>
   metadata.deletionTimestamp !== undefined || isTerminalPhase(status?.phase);
 
 const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true;
 
 /** Whether the pod is not ready and the budget's policy allows evicting it without consuming a disruption. */
-export function isFreeOf(budget: PodDisruptionBudget, pod: Pod): boolean {
+export function isExemptFromBudget(budget: PodDisruptionBudget, pod: Pod): boolean {
   if (isReady(pod)) return false;
   if (budget.spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true;
   const { currentHealthy, desiredHealthy } = statusOf(budget);
   return desiredHealthy > 0 && currentHealthy >= desiredHealthy;
 }
 
-const refusal = (seconds: number, message: string) =>
-  new TooManyRequestsError(NOW_NOT, seconds, [{ reason: 'DisruptionBudget', message }]);
+const budgetError = (seconds: number, message: string) =>
+  new TooManyRequestsError(VIOLATES_BUDGET, seconds, [{ reason: 'DisruptionBudget', message }]);
 
 /** The client should retry, because the budget's controller has not caught up or the pod has changed. */
 function stillProcessed(name: string): TooManyRequestsError {
   const message = `The disruption budget ${name} is still being processed by the server.`;
-  return refusal(UNSEEN_RETRY_SECONDS, message);
+  return budgetError(UNSEEN_RETRY_SECONDS, message);
 }
 
-function whyNone(name: string, { conditions, desiredHealthy, currentHealthy }: BudgetStatus): string {
+function describeExhaustedBudget(name: string, { conditions, desiredHealthy, currentHealthy }: BudgetStatus): string {
   const condition = conditionOf(conditions, DISRUPTION_ALLOWED);
   if (condition?.status === 'False' && condition.reason === SYNC_FAILED) {
     return `The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${condition.message}`;
@@ -105,7 +105,7 @@ export function withDisruption(budget: PodDisruptionBudget, pod: string, nowMs: 
   if (Object.keys(disruptedPods).length > DISRUPTED_PODS_MAX) {
     throw forbid('DisruptedPods map too big - too many evictions not confirmed by PDB controller');
   }
-  if (allowed === 0) throw refusal(0, whyNone(metadata.name, status));
+  if (allowed === 0) throw budgetError(0, describeExhaustedBudget(metadata.name, status));
   const next = {
     ...status,
     disruptionsAllowed: allowed - 1,

@@ -8,7 +8,7 @@ import type { QuotaAccounting, Charge, QuotaUsage } from '../../messages/quota-a
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
 import { addQuantities, compareQuantities, excessOf, isQuantity, sumQuantities } from '../../meta/quantity.js';
-import { type ResourceQuota, limitedBy, typeOfResource } from './quota-usage.js';
+import { type ResourceQuota, enforcedLimitsOf, typeOfResource } from './quota-usage.js';
 import type { Amounts } from './usage.js';
 
 const ANNOTATION = 'quota.troupe.dev/charges';
@@ -37,11 +37,11 @@ const isPending = (one: Partial<Pending> | null): boolean =>
 const usedOf = ({ status }: ResourceQuota): Amounts => (status?.['used'] ?? {}) as Amounts;
 
 /** Returns Kubernetes' message if the charge would exceed the quota, otherwise undefined. */
-export function whyRefused(quota: ResourceQuota, charge: Pick<Charge, 'type' | 'amounts'>): string | undefined {
-  return whyOver(quota.metadata.name, limitedBy(quota) ?? {}, usedOf(quota), charge);
+export function findQuotaViolation(quota: ResourceQuota, charge: Pick<Charge, 'type' | 'amounts'>): string | undefined {
+  return describeExceeded(quota.metadata.name, enforcedLimitsOf(quota) ?? {}, usedOf(quota), charge);
 }
 
-function whyOver(
+function describeExceeded(
   quota: string,
   hard: Amounts,
   used: Amounts,
@@ -63,12 +63,12 @@ function whyOver(
 }
 
 /** Returns the quota with an accounting message applied; the same quota if nothing changes. */
-export function accounted(quota: ResourceQuota, message: QuotaAccounting, nowMs: number): ResourceQuota {
+export function applyAccounting(quota: ResourceQuota, message: QuotaAccounting, nowMs: number): ResourceQuota {
   const pending = chargesOf(quota);
-  let hard = limitedBy(quota);
+  let hard = enforcedLimitsOf(quota);
   let used = { ...usedOf(quota) };
   if (message.count) {
-    forget(pending, message.count, nowMs);
+    dropSettledCharges(pending, message.count, nowMs);
     ({ hard } = message.count);
     used = withPending(message.count, pending);
   }
@@ -83,7 +83,8 @@ export function accounted(quota: ResourceQuota, message: QuotaAccounting, nowMs:
     for (const name in charge.amounts) used[name] = excessOf(used[name] ?? '0', charge.amounts[name]!);
   }
   for (const charge of message.charges ?? []) {
-    if (pending.has(charge.id) || whyOver(quota.metadata.name, hard ?? {}, used, charge) !== undefined) continue;
+    if (pending.has(charge.id) || describeExceeded(quota.metadata.name, hard ?? {}, used, charge) !== undefined)
+      continue;
     const amounts = Object.fromEntries(Object.entries(charge.amounts).filter(([name]) => hard?.[name] !== undefined));
     for (const name in amounts) used[name] = addQuantities(used[name]!, amounts[name]!);
     pending.set(charge.id, { atMs: nowMs, amounts });
@@ -96,7 +97,7 @@ export function accounted(quota: ResourceQuota, message: QuotaAccounting, nowMs:
   return deepEqual(next, quota) ? quota : next;
 }
 
-function forget(pending: Map<string, Pending>, { seen }: QuotaUsage, nowMs: number): void {
+function dropSettledCharges(pending: Map<string, Pending>, { seen }: QuotaUsage, nowMs: number): void {
   for (const id of seen) pending.delete(id);
   for (const [id, charge] of pending) {
     if (charge.atMs + limits.chargeMs <= nowMs) pending.delete(id);

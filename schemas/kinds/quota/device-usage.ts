@@ -8,9 +8,10 @@ import type { Usage } from './usage.js';
 export const DEVICE_CLAIMS = 'resourceclaims.resource.k8s.io';
 export const DEVICES = '.deviceclass.resource.k8s.io/devices';
 
-type Wish = Pick<IExactDeviceRequest | IDeviceSubRequest, 'deviceClassName' | 'allocationMode' | 'count'>;
+type DeviceRequest = Pick<IExactDeviceRequest | IDeviceSubRequest, 'deviceClassName' | 'allocationMode' | 'count'>;
 
-const countOf = ({ allocationMode, count = 1 }: Wish): number => (allocationMode === 'All' ? CLAIM_ITEMS_MAX : count);
+const countOf = ({ allocationMode, count = 1 }: DeviceRequest): number =>
+  allocationMode === 'All' ? CLAIM_ITEMS_MAX : count;
 
 /**
  * Returns device counts by resource name. Only one of a request's alternatives is allocated, so the largest count per

@@ -20,10 +20,10 @@ const UNCOUNTED = ['events', 'events.events.k8s.io'];
 export const isUncounted = (type: string): boolean => UNCOUNTED.includes(type);
 
 export const usageOf = (type: string, object: KubeObject): Usage =>
-  (measures[type] ?? (({ metadata }) => counted(type)(metadata)))(object);
+  (measures[type] ?? (({ metadata }) => countOnlyUsage(type)(metadata)))(object);
 
 /** Returns a usage function for types that quotas only count. */
-export function counted(type: string): (about: Pick<OwnershipInfo, 'namespace' | 'uid'>) => Usage {
+export function countOnlyUsage(type: string): (about: Pick<OwnershipInfo, 'namespace' | 'uid'>) => Usage {
   const stored = { [type]: '1', [`count/${type}`]: '1' };
   return ({ namespace = '', uid }) => ({
     namespace,

@@ -20,7 +20,7 @@ function sumOf(lists: readonly (Amounts | undefined)[]): Sum {
   return total;
 }
 
-function raise(total: Sum, least: Amounts): void {
+function maximize(total: Sum, least: Amounts): void {
   for (const name in least)
     if (compareQuantities(total[name] ?? 0, least[name]!) < 0 || total[name] === undefined) total[name] = least[name]!;
 }
@@ -42,8 +42,8 @@ function heldOf({ status }: Pod, which: Which): (container: Container) => Amount
     const given = statuses.get(container.name);
     if (!given) return asked;
     const most: Sum = pending?.reason === 'Infeasible' ? {} : { ...asked };
-    raise(most, listOf(given, which) ?? {});
-    if (which === 'requests') raise(most, (given.allocatedResources ?? {}) as Amounts);
+    maximize(most, listOf(given, which) ?? {});
+    if (which === 'requests') maximize(most, (given.allocatedResources ?? {}) as Amounts);
     return most;
   };
 }
@@ -60,11 +60,11 @@ function totalOf(pod: Pod, which: Which): Sum {
   for (const container of spec.initContainers ?? []) {
     const isSidecar = container.restartPolicy === 'Always';
     const own = isSidecar ? held(container) : listOf(container, which);
-    raise(peak, sumOf([...sidecars, own]));
+    maximize(peak, sumOf([...sidecars, own]));
     if (isSidecar) sidecars.push(own);
   }
   const total = sumOf([...spec.containers.map(held), ...sidecars]);
-  raise(total, peak);
+  maximize(total, peak);
   Object.assign(total, listOf(spec, which));
   const overhead = Object.entries((spec.overhead ?? {}) as Amounts);
   // Overhead is added to a limit only if the limit is set and not zero.
@@ -84,7 +84,7 @@ function amountsOf(pod: Pod): Amounts {
 }
 
 /** Whether the pod's affinity or anti-affinity refers to other namespaces. */
-function looksBeyond({ affinity }: PodSpec): boolean {
+function hasCrossNamespaceAffinity({ affinity }: PodSpec): boolean {
   const rules = [affinity?.podAffinity, affinity?.podAntiAffinity];
   const terms = rules.flatMap((rule) => [
     ...(rule?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
@@ -99,7 +99,7 @@ function scopesOf(pod: Pod): Labels {
     [activeDeadlineSeconds === undefined ? 'NotTerminating' : 'Terminating']: '',
     [qosClassOf(pod) === 'BestEffort' ? 'BestEffort' : 'NotBestEffort']: '',
     ...(priorityClassName && { PriorityClass: priorityClassName }),
-    ...(looksBeyond(pod.spec) && { CrossNamespacePodAffinity: '' }),
+    ...(hasCrossNamespaceAffinity(pod.spec) && { CrossNamespacePodAffinity: '' }),
   };
 }
 
@@ -107,7 +107,7 @@ function scopesOf(pod: Pod): Labels {
  * Returns when the pod stops consuming quota. A pod that is stuck past its deletion grace period no longer counts,
  * because its node may be lost.
  */
-function endOf({ metadata, status }: Pod): number {
+function usageEndOf({ metadata, status }: Pod): number {
   if (isTerminalPhase(status?.phase)) return 0;
   const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
   return deletionTimestamp
@@ -120,5 +120,5 @@ const stored: Amounts = { 'count/pods': '1' };
 export function usageOfPod(object: KubeObject): Usage {
   const pod = object as Pod;
   const { namespace = '', uid } = pod.metadata;
-  return { namespace, uid, stored, live: amountsOf(pod), endMs: endOf(pod), scopes: [scopesOf(pod)] };
+  return { namespace, uid, stored, live: amountsOf(pod), endMs: usageEndOf(pod), scopes: [scopesOf(pod)] };
 }

@@ -37,23 +37,25 @@ export function requirementsOf({ spec }: ResourceQuota): readonly ScopeRequireme
  * Returns the enforced limits. They are undefined, and nothing is limited, until the quota controller has first
  * counted.
  */
-export const limitedBy = ({ status }: ResourceQuota): Amounts | undefined => status?.['hard'] as Amounts | undefined;
+export const enforcedLimitsOf = ({ status }: ResourceQuota): Amounts | undefined =>
+  status?.['hard'] as Amounts | undefined;
 
-export const isConcerned = (quota: ResourceQuota, usage: Usage): boolean => isInScopes(usage, requirementsOf(quota));
+export const matchesQuotaScopes = (quota: ResourceQuota, usage: Usage): boolean =>
+  isInScopes(usage, requirementsOf(quota));
 
 export const amountsOf = ({ stored, live, endMs }: Usage): Amounts => (endMs > 0 ? { ...stored, ...live } : stored);
 
 /** Returns an object's quota usage in excess of its usage `before`. Only positive amounts are included. */
-export function takenFrom(quota: ResourceQuota, type: string, now: Usage, before: Usage | undefined): Amounts {
-  if (!isConcerned(quota, now)) return {};
+export function additionalUsage(quota: ResourceQuota, type: string, now: Usage, before: Usage | undefined): Amounts {
+  if (!matchesQuotaScopes(quota, now)) return {};
   const has = amountsOf(now);
-  const had = before && isConcerned(quota, before) ? amountsOf(before) : {};
-  const names = Object.keys(limitedBy(quota) ?? {}).filter((name) => typeOfResource(name) === type);
+  const had = before && matchesQuotaScopes(quota, before) ? amountsOf(before) : {};
+  const names = Object.keys(enforcedLimitsOf(quota) ?? {}).filter((name) => typeOfResource(name) === type);
   const more = names.map((name) => [name, excessOf(has[name] ?? '0', had[name] ?? '0')] as const);
   return Object.fromEntries(more.filter(([, amount]) => amount !== '0'));
 }
 
-export interface Counted {
+export interface UsageCount {
   readonly used: Amounts;
   /** The next time at which an object's usage expires; Infinity if none will. */
   readonly nextMs: number;
@@ -63,7 +65,7 @@ export interface Counted {
  * `usages` has the usage of the quota's namespace by type. A type that cannot be listed is absent and keeps its last
  * counted value.
  */
-export function usedOf(quota: ResourceQuota, usages: ReadonlyMap<string, readonly Usage[]>, nowMs: number): Counted {
+export function usedOf(quota: ResourceQuota, usages: ReadonlyMap<string, readonly Usage[]>, nowMs: number): UsageCount {
   const requirements = requirementsOf(quota);
   const before = (quota.status?.['used'] ?? {}) as Amounts;
   const used: Record<string, string> = {};

@@ -4,15 +4,15 @@
 import { excessOf } from '../../meta/quantity.js';
 import {
   amountsOf,
-  isConcerned,
-  limitedBy,
+  matchesQuotaScopes,
+  enforcedLimitsOf,
   requirementsOf,
   type ResourceQuota,
   typeOfResource,
 } from './quota-usage.js';
 import { isInScopes, type ScopeRequirement, type Usage } from './usage.js';
 
-interface Taking {
+interface UsageChange {
   readonly type: string;
   readonly now: Usage;
   readonly before: Usage | undefined;
@@ -26,10 +26,10 @@ export const mayNeedQuota = (limited: readonly LimitedResource[], type: string):
  * Returns Kubernetes' message if a limited resource has no covering quota, otherwise undefined. `quotas` are those of
  * the namespace.
  */
-export function whyUncovered(
+export function findUncoveredUsage(
   limited: readonly LimitedResource[],
   quotas: readonly ResourceQuota[],
-  { type, now, before }: Taking,
+  { type, now, before }: UsageChange,
 ): string | undefined {
   const had = before ? amountsOf(before) : {};
   const taken = Object.entries(amountsOf(now)).flatMap(([name, has]) =>
@@ -38,8 +38,8 @@ export function whyUncovered(
   if (taken.length === 0) return undefined;
   const parts = limited.flatMap((one) => (one.type === type ? one.matchContains : []));
   const covered = quotas
-    .filter((quota) => isConcerned(quota, now))
-    .flatMap((quota) => Object.keys(limitedBy(quota) ?? {}));
+    .filter((quota) => matchesQuotaScopes(quota, now))
+    .flatMap((quota) => Object.keys(enforcedLimitsOf(quota) ?? {}));
   const isOpen = (name: string) => parts.some((part) => name.includes(part)) && !covered.includes(name);
   const open = taken.filter((name) => typeOfResource(name) === type && isOpen(name)).toSorted();
   if (open.length > 0) return `insufficient quota to consume: ${open.join(',')}`;

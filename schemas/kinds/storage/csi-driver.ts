@@ -9,7 +9,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-
 import type { DefaultedObject, Input, InputObject } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
-import { judgedFirst } from '../update-order.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 
 type CsiDriverInput = DefaultedObject<ICSIDriver>;
 
@@ -78,10 +78,10 @@ function validate({ metadata, spec }: CsiDriverInput): FieldError[] {
 }
 
 /** The immutable fields, keyed by their names in Kubernetes' messages. */
-const FOR_LIFE = { attachedRequired: 'attachRequired', volumeLifecycleModes: 'volumeLifecycleModes' } as const;
+const IMMUTABLE_FIELDS = { attachedRequired: 'attachRequired', volumeLifecycleModes: 'volumeLifecycleModes' } as const;
 
 const validateChange = ({ spec: next }: CsiDriverInput, { spec: previous }: CsiDriverInput): FieldError[] =>
-  Object.entries(FOR_LIFE)
+  Object.entries(IMMUTABLE_FIELDS)
     .filter(([, field]) => !deepEqual(next[field], previous[field]))
     .map(([shown, field]) => invalid(SPEC.child(shown), next[field], IMMUTABLE));
 
@@ -104,7 +104,7 @@ export const csiDriver = defineKind<CsiDriverInput>({
   },
   prepareForUpdate: dropPrevention,
   validate,
-  validateUpdate: judgedFirst(validate, validateChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateChange),
   warningsOf({ spec }, previous) {
     const { tokenRequests = [], serviceAccountTokenInSecrets } = spec;
     if (tokenRequests.length === 0 || serviceAccountTokenInSecrets !== undefined) return [];

@@ -10,7 +10,7 @@ import { checkCsiDriverName } from '../pod/csi-driver-name.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import { checkNotNegative, checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
-import { judgedFirst } from '../update-order.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 
 type CsiNodeInput = InputObject<ICSINode>;
 
@@ -70,7 +70,7 @@ export const csiNode = defineKind<CsiNodeInput>({
   schema: 'io.k8s.api.storage.v1.CSINode',
   requiresResourceVersionOnUpdate: true,
   validate,
-  validateUpdate: judgedFirst(validate, validateChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateChange),
   columns: [NAME_COLUMN, column('Drivers', 'Number of drivers on the node.', 'integer'), AGE_COLUMN],
   cells: (object, nowMs) => [object.metadata.name, driversOf(object).length, ageCell(object, nowMs)],
 });

@@ -12,7 +12,7 @@ import { nodeExpressionWarnings, nodeLabelDeprecation } from '../core/node-label
 import type { InputObject } from '../input.js';
 import { NOT_NEGATIVE } from '../pod/pod-field-rules.js';
 import { Path } from '../pod/pod-path.js';
-import { judgedFirst } from '../update-order.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 
 type CsiStorageCapacityInput = InputObject<ICSIStorageCapacity>;
 
@@ -49,7 +49,7 @@ export const csiStorageCapacity = defineKind<CsiStorageCapacityInput>({
   schema: 'io.k8s.api.storage.v1.CSIStorageCapacity',
   requiresResourceVersionOnUpdate: true,
   validate,
-  validateUpdate: judgedFirst(validate, validateChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateChange),
   warningsOf,
   columns: [
     NAME_COLUMN,

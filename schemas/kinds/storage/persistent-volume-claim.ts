@@ -18,8 +18,8 @@ import { validateClaimChange } from './claim-update.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS, wideColumn } from '../define-kind.js';
 import { SPEC } from '../pod/pod-path.js';
 import { canonicalizeResources } from '../pod/pod-resource-defaults.js';
-import { STATUS_APART } from '../status-apart.js';
-import { judgedFirst } from '../update-order.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 
 type PersistentVolumeClaimInput = DefaultedObject<IPersistentVolumeClaim>;
 
@@ -60,12 +60,12 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaimInput>({
     if (object.spec) object.spec = withSources(object.spec);
   },
   prepareForUpdate(next, previous) {
-    STATUS_APART.prepareForUpdate(next, previous);
+    STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
     if (next.spec) next.spec = withSources(next.spec, previous.spec);
   },
-  prepareForStatusUpdate: STATUS_APART.prepareForStatusUpdate,
+  prepareForStatusUpdate: STATUS_SUBRESOURCE_RULES.prepareForStatusUpdate,
   validate,
-  validateUpdate: judgedFirst(validate, validateClaimChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateClaimChange),
   validateStatusUpdate: validateClaimStatus,
   warningsOf,
   columns: [

@@ -25,8 +25,8 @@ import type { Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';
 import { canonicalizeResources } from '../pod/pod-resource-defaults.js';
 import { defaultVolumeSource } from '../pod/pod-volume-defaults.js';
-import { STATUS_APART } from '../status-apart.js';
-import { judgedFirst } from '../update-order.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 
 type PersistentVolumeInput = DefaultedObject<IPersistentVolume>;
 
@@ -140,13 +140,13 @@ export const persistentVolume = defineKind<PersistentVolumeInput>({
   prepareForCreate(object, { nowMs }) {
     object.status = { phase: 'Pending', lastPhaseTransitionTime: formatTime(nowMs) };
   },
-  prepareForUpdate: STATUS_APART.prepareForUpdate,
+  prepareForUpdate: STATUS_SUBRESOURCE_RULES.prepareForUpdate,
   prepareForStatusUpdate(next, previous, { nowMs }: RuleContext) {
-    STATUS_APART.prepareForStatusUpdate(next, previous);
+    STATUS_SUBRESOURCE_RULES.prepareForStatusUpdate(next, previous);
     next.status = withTransitionTime(next.status, previous.status, nowMs);
   },
   validate,
-  validateUpdate: judgedFirst(validate, validateChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateChange),
   warningsOf: persistentVolumeWarnings,
   columns: [
     NAME_COLUMN,

@@ -14,7 +14,7 @@ import { nodeLabelDeprecation } from '../core/node-label-warnings.js';
 import { checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import { Path } from '../pod/pod-path.js';
 import { checkParameters, checkProvisioner } from './provisioner-rules.js';
-import { judgedFirst } from '../update-order.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 
 type StorageClassInput = InputObject<IStorageClass>;
 
@@ -50,11 +50,11 @@ function checkTerm(errors: Errors, path: Path, { matchLabelExpressions = [] }: I
 }
 
 /** Normalizes a term, so that terms can be compared regardless of order. */
-const meaningOf = ({ matchLabelExpressions = [] }: Input<ITopologySelectorTerm>): object =>
+const normalizeTerm = ({ matchLabelExpressions = [] }: Input<ITopologySelectorTerm>): object =>
   Object.fromEntries(matchLabelExpressions.map(({ key = '', values = [] }) => [key, values.toSorted()]));
 
 function checkTopologies(errors: Errors, terms: readonly Input<ITopologySelectorTerm>[]): void {
-  const meanings = terms.map(meaningOf);
+  const meanings = terms.map(normalizeTerm);
   terms.forEach((term, i) => {
     checkTerm(errors, TOPOLOGIES.index(i), term);
     const same = meanings.slice(0, i).filter((other) => deepEqual(other, meanings[i])).length;
@@ -79,10 +79,10 @@ function validate({ metadata, ...object }: StorageClassInput): FieldError[] {
   return errors;
 }
 
-const FOR_LIFE = ['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'] as const;
+const IMMUTABLE_FIELDS = ['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'] as const;
 
 const validateChange = (next: StorageClassInput, previous: StorageClassInput): FieldError[] =>
-  FOR_LIFE.filter((field) => !deepEqual(next[field], previous[field])).map((field) =>
+  IMMUTABLE_FIELDS.filter((field) => !deepEqual(next[field], previous[field])).map((field) =>
     invalid(field, next[field], IMMUTABLE),
   );
 
@@ -109,7 +109,7 @@ export const storageClass = defineKind<StorageClassInput>({
     object.volumeBindingMode ??= 'Immediate';
   },
   validate,
-  validateUpdate: judgedFirst(validate, validateChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateChange),
   warningsOf,
   columns: [
     NAME_COLUMN,

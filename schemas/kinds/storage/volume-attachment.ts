@@ -17,8 +17,8 @@ import { checkInlineVolumeSpec } from './persistent-volume-spec.js';
 import { type Errors, INT32_MAX } from '../pod/pod-field-rules.js';
 import { SPEC, STATUS } from '../pod/pod-path.js';
 import { defaultVolumeSource } from '../pod/pod-volume-defaults.js';
-import { STATUS_APART } from '../status-apart.js';
-import { judgedFirst } from '../update-order.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
+import { withObjectErrorsFirst } from '../update-order.js';
 
 type VolumeAttachmentInput = InputObject<IVolumeAttachment>;
 
@@ -95,13 +95,13 @@ export const volumeAttachment = defineKind<VolumeAttachmentInput>({
   prepareForCreate(object) {
     object.status = { attached: false };
   },
-  prepareForUpdate: STATUS_APART.prepareForUpdate,
+  prepareForUpdate: STATUS_SUBRESOURCE_RULES.prepareForUpdate,
   prepareForStatusUpdate(next, previous) {
-    STATUS_APART.prepareForStatusUpdate(next, previous);
+    STATUS_SUBRESOURCE_RULES.prepareForStatusUpdate(next, previous);
     next.metadata = { ...previous.metadata };
   },
   validate,
-  validateUpdate: judgedFirst(validate, validateChange),
+  validateUpdate: withObjectErrorsFirst(validate, validateChange),
   validateStatusUpdate: validate,
   columns: [
     NAME_COLUMN,

@@ -2,7 +2,7 @@
  * Parses a node shapes file (docs/guides/simulated-nodes.md): the sizes, zones, labels, taints, delays and failure
  * rates of simulated nodes.
  */
-import type { Delay } from '../../../node-agent/containers/simulated-chance.js';
+import type { Delay } from '../../../node-agent/containers/simulated-randomness.js';
 import type { FieldError } from '../../../schemas/errors.js';
 import { validateTaints } from '../../../schemas/kinds/core/taint-rules.js';
 import { labelValue, qualifiedName } from '../../../schemas/meta/names.js';

@@ -7,10 +7,10 @@ import {
   getCapabilities,
   getNode,
   getPlugin,
-  nodeCan,
+  nodeCapabilities,
   publishVolume,
   stageVolume,
-  tellPlugin,
+  notifyRegistrationStatus,
   unpublishVolume,
   unstageVolume,
 } from '../../../node-agent/volumes/csi/csi-messages.js';
@@ -49,7 +49,7 @@ export class FolderDriver {
   constructor(
     private readonly root: string,
     private readonly data: string,
-    private readonly capabilities: readonly number[] = [nodeCan.stage, nodeCan.expand],
+    private readonly capabilities: readonly number[] = [nodeCapabilities.stage, nodeCapabilities.expand],
   ) {
     const rpc = this.capabilities.map((type) => ({ rpc: { type } }));
     this.#servers[0]
@@ -73,7 +73,7 @@ export class FolderDriver {
       .answer(expandVolume, (request) => this.#do('expand', request, () => {}));
     this.#servers[1]
       .answer(getPlugin, () => ({ type: 'CSIPlugin', name: DRIVER, endpoint: this.#socket, versions: ['1.0.0'] }))
-      .answer(tellPlugin, (status) => {
+      .answer(notifyRegistrationStatus, (status) => {
         this.registered = status;
         return {};
       });

@@ -6,7 +6,7 @@ import { mkdirSync, openSync, readFileSync, renameSync, writeFileSync, writeSync
 import { join } from 'node:path';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { ensurePassword, makePrivateDirectory } from '../../../fleet/permissions/secret-files.js';
-import { FileText } from '../../../node-agent/housekeeping/kept-text.js';
+import { FileText } from '../../../node-agent/housekeeping/persisted-text.js';
 import { renameDurablySync } from '../../../runtime/process/atomic-file.js';
 
 const [root = '', mode] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 /** What may go wrong for whole control planes: the faults of hosts, and processes that lose the bus, for a while or all at once. */
 import { changesSubject } from '../../../bus/subjects.js';
-import type { BatchFate } from '../../../runtime/snapshots/store-faults.js';
+import type { BatchOutcome } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
 import type { Life } from '../world/life.js';
@@ -123,7 +123,7 @@ export class FullFaults extends HostFaults implements LinkFaults {
     return this.isQuiet ? 'well' : super.storeCallFate();
   }
 
-  override fateOf(): BatchFate {
+  override fateOf(): BatchOutcome {
     return this.isQuiet ? { kind: 'flushed', afterMs: this.#dice.next() } : super.fateOf();
   }
 

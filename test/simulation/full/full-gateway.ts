@@ -4,7 +4,7 @@ import { readerSharing } from '../../../server/cluster/sharing.js';
 import { ensureObjects } from '../../../server/control-plane/ensure-objects.js';
 import type { ApiRequest } from '../../../gateway/api-request.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
-import { DefinitionFollower } from '../../../runtime/kinds/definition-follower.js';
+import { CrdWatcher } from '../../../runtime/kinds/crd-watcher.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
@@ -49,7 +49,7 @@ export class FullGateway {
   async #run(life: Life): Promise<void> {
     const ports = portsOf(life, this.bus, this.server);
     const container = createContainer(ports, readerSharing(ports));
-    await container.resolve(DefinitionFollower).start();
+    await container.resolve(CrdWatcher).start();
     const [caches, client] = [container.resolve(TypeCaches), container.resolve(ComponentClients).clientFor('gateway')];
     const core = new GatewayCore(container.resolve(ApiServerFactory).gatewayOptions());
     const objects = bootstrapObjects({

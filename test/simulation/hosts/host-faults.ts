@@ -1,5 +1,5 @@
 /** What may go wrong for hosts, how often, and where in the protocol it has: all from the seed. */
-import type { BatchFate, StoreFaults, StoreOperation } from '../../../runtime/snapshots/store-faults.js';
+import type { BatchOutcome, StoreFaults, StoreOperation } from '../../../runtime/snapshots/store-faults.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
@@ -147,7 +147,7 @@ export class HostFaults implements StoreFaults, LinkFaults {
     return this.#random.next() * this.#random.pick([50, 500, 4_000]);
   }
 
-  fateOf(): BatchFate {
+  fateOf(): BatchOutcome {
     const random = this.#random;
     const afterMs = random.next() < 0.5 ? 0 : random.next();
     if (!this.isStorm) return { kind: 'flushed', afterMs };

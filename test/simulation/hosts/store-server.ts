@@ -6,7 +6,7 @@ import {
   type CommitEntry,
   type CommitOutcome,
   type SnapshotStore,
-  StoreAwayError,
+  StoreUnavailableError,
   UnknownOutcomeError,
 } from '../../../runtime/snapshots/snapshot-store.js';
 import type { Life } from '../world/life.js';
@@ -378,13 +378,13 @@ class Connection {
     const noAnswer = () =>
       writes.has(name)
         ? new UnknownOutcomeError(`${name}: the store did not answer`)
-        : new StoreAwayError(`${name}: no answer`);
+        : new StoreUnavailableError(`${name}: no answer`);
     const server = this.server();
     const host = hostNameOf(life);
     const isCut = faults.isCut(host, 'store') || (name === 'renew' && faults.losesRenewals(host));
     if (server === 0 || isCut) {
       if (isCut) await this.#on(giveUpMs);
-      throw new StoreAwayError(`${name}: the store is away`);
+      throw new StoreUnavailableError(`${name}: the store is away`);
     }
     const fate = faults.storeCallFate();
     if (fate !== 'well') faults.count(fate === 'late' ? 'store late' : 'store answer lost', before, life.name);
@@ -435,7 +435,7 @@ class Connection {
     const server = this.server();
     await this.call('load', async () => undefined);
     for await (const page of load()) {
-      if (this.server() !== server) throw new StoreAwayError('load: the store went away');
+      if (this.server() !== server) throw new StoreUnavailableError('load: the store went away');
       // What a page says may be old by the time it is here.
       await this.#on(this.faults.storeCallFate() === 'late' ? this.faults.lateMs() : this.faults.storeLatencyMs());
       this.onPhase(this.life, 'claimed');

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { plugInChoice } from '../../../admission/optional-plug-ins.js';
+import { plugInChoice } from '../../../admission/optional-plugins.js';
 import { startStage } from '../../harness/stage.js';
 
 const aMap = (namespace: string, name = 'a') => ({

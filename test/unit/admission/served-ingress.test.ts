@@ -1,5 +1,5 @@
 import test from 'ava';
-import { edgeClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
+import { builtInIngressClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import { startStage } from '../../harness/stage.js';
 
 const anIngress = (name: string, ingressClassName?: string) => ({
@@ -23,7 +23,7 @@ test('whoever writes an Ingress hears what of it is not served', async (t) => {
   t.deepEqual(await warningsOf(anIngress('a')), [
     'no controller serves this Ingress: it specifies no IngressClass, and there is no default class',
   ]);
-  await client.create('ingressclasses.networking.k8s.io', edgeClass(true));
+  await client.create('ingressclasses.networking.k8s.io', builtInIngressClass(true));
   t.deepEqual(await warningsOf(anIngress('b')), [
     'annotation nginx.ingress.kubernetes.io/server-snippet is not supported (docs/guides/ingress-nginx.md)',
   ]);

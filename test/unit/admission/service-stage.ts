@@ -2,8 +2,12 @@
 import { ReservationController } from '../../../actors/controllers/networking/reservation-controller.js';
 import { StoreNamespaceGuards } from '../../../server/wiring/cluster-controllers.js';
 import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
-import type { AskingClient } from '../../../runtime/writes/asking-client.js';
-import { ADDRESS_TYPE, holdingsOf, NODE_PORT_TYPE } from '../../../schemas/kinds/networking/service-holdings.js';
+import type { ActorResourceClient } from '../../../runtime/writes/actor-resource-client.js';
+import {
+  ADDRESS_TYPE,
+  allocatedItemsOf,
+  NODE_PORT_TYPE,
+} from '../../../schemas/kinds/networking/service-allocations.js';
 import type { Service } from '../../../schemas/meta/object.js';
 import { settle } from '../../harness/manual-clock.js';
 import { startStage } from '../../harness/stage.js';
@@ -28,7 +32,7 @@ export async function aServiceStage(cidrs: readonly string[]) {
   services.subscribe(() => {
     const holders = new Map<string, string>();
     for (const { key, object } of services.list()) {
-      for (const { type, name } of holdingsOf(object as Service)) {
+      for (const { type, name } of allocatedItemsOf(object as Service)) {
         const id = `${type}/${name}`;
         const parent = caches.loaded(type)!.get(name)?.object['spec'].parentRef;
         if (holders.has(id)) conflicts.push(`${id} belongs to ${holders.get(id)} and ${key}`);
@@ -38,7 +42,7 @@ export async function aServiceStage(cidrs: readonly string[]) {
     }
   });
 
-  function originator(fate?: Fate): AskingClient {
+  function originator(fate?: Fate): ActorResourceClient {
     let asks = 0;
     const never = new Promise<never>(() => {});
     const ask = async (parameters: AskParameters): Promise<unknown> => {

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { WireSubjects } from '../../../bus/nats/wire-subjects.js';
-import { rightsOf } from '../../../bus/rights.js';
+import { getBusPermissions } from '../../../bus/permissions.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
 import { askSubject, nodeAskSubject, nodeStreamSubject, nodeUpSubject } from '../../../bus/subjects.js';
 
@@ -51,14 +51,14 @@ test('who asks may have the answer sent to where the asker hears, and nowhere el
 });
 
 test('an agent speaks below its own name only and hears besides what is for all nodes, and chaos is for those who are allowed it', (t) => {
-  t.deepEqual(rightsOf('prod', { role: 'agent', name: 'node.a' }), {
+  t.deepEqual(getBusPermissions('prod', { role: 'agent', name: 'node.a' }), {
     publish: { allow: ['prod.up.node_a.>'] },
     subscribe: { allow: ['prod.down.node_a.>', 'prod.nodes.>'] },
   });
   const operator = { role: 'operator', name: 'op' } as const;
-  t.deepEqual(rightsOf('prod', operator).publish.allow, ['prod.admin.>']);
-  t.true(rightsOf('prod', operator, { allowChaos: true }).publish.allow.includes('prod.chaos.>'));
-  t.true(rightsOf('prod', { role: 'host', name: 'h' }).publish.deny!.includes('prod.chaos.>'));
+  t.deepEqual(getBusPermissions('prod', operator).publish.allow, ['prod.admin.>']);
+  t.true(getBusPermissions('prod', operator, { allowChaos: true }).publish.allow.includes('prod.chaos.>'));
+  t.true(getBusPermissions('prod', { role: 'host', name: 'h' }).publish.deny!.includes('prod.chaos.>'));
 });
 
 test("a cluster's name that would change the subjects is refused", (t) => {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { schedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
+import { parseSchedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
 import { planOf } from '../../../cli/commands/chaos/plan.js';
 import { parseNodeShapes } from '../../../server/node/shapes/node-shapes.js';
 import { builtInType } from '../../../schemas/encoding/body-type.js';
@@ -39,7 +39,7 @@ const readers: Readonly<Record<string, readonly [text: string, read: (bytes: Uin
   'a request body': [configMap, yaml],
   'a file of node shapes': [example('node-shapes.yaml'), parseNodeShapes],
   'a chaos plan': [example('chaos.yaml'), planOf],
-  'a scheduler configuration': [example('scheduler.yaml'), (bytes) => schedulerConfiguration(readSettings(bytes))],
+  'a scheduler configuration': [example('scheduler.yaml'), (bytes) => parseSchedulerConfiguration(readSettings(bytes))],
 };
 
 for (const [what, [text, read]] of Object.entries(readers))

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { findMigrationProblems } from '../../../fleet/move-in/migration-rules.js';
 import { createMigrationRewrite } from '../../../fleet/move-in/migration-rewrite.js';
-import { FOLDER_NODES, FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
+import { DIRECTORY_NODES, DIRECTORY_PROVISIONER } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { PROVISIONED_BY } from '../../../schemas/kinds/storage/volume-annotations.js';
 
 const old = { folder: '/old', node: 'shed', isEncrypted: false, hasIdlePolicies: false, isOpen: false };
@@ -26,7 +26,7 @@ test('a cluster moves in only where its node, its secrets and its network stay w
 });
 
 test('volumes of the provisioner follow their folders, and those of users stay where they are', (t) => {
-  const annotations = { [PROVISIONED_BY]: FOLDER_PROVISIONER, [FOLDER_NODES]: 'shed' };
+  const annotations = { [PROVISIONED_BY]: DIRECTORY_PROVISIONER, [DIRECTORY_NODES]: 'shed' };
   const spec = { local: { path: '/old/claimed-volumes/shop_db_pvc-1' } };
   const volume = { metadata: { name: 'pvc-1', annotations }, spec };
   const after = { ...volume, spec: { local: { path: '/new/volumes/shop_db_pvc-1' } } };

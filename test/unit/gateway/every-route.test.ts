@@ -6,8 +6,8 @@ import { authenticated } from '../../../gateway/access/user.js';
 import type { ApiRequest, RequestHandler } from '../../../gateway/api-request.js';
 import { NodeServer } from '../../../gateway/nodes/node-server.js';
 import { errorResponse } from '../../../gateway/respond.js';
-import { RefusalBook } from '../../../runtime/writes/refusal-book.js';
-import { EnforcedRights } from '../../../gateway/access/enforced-rights.js';
+import { DenialReport } from '../../../runtime/writes/denial-report.js';
+import { SwitchableAuthorizer } from '../../../gateway/access/switchable-authorizer.js';
 import { LiveViews } from '../../../runtime/views/live-views.js';
 import { defaultRoles } from '../../../schemas/kinds/access/default-roles.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
@@ -19,7 +19,7 @@ const jane = authenticated({ name: 'jane', groups: [] });
 
 async function startClosed(t: Parameters<typeof ApiStage.start>[0]) {
   const roles = new RbacAuthorizer();
-  const authorizer = new EnforcedRights(roles);
+  const authorizer = new SwitchableAuthorizer(roles);
   const api = await ApiStage.start(t, { authorizer });
   const { container, controlPlane, clock } = api.stage;
   const founding = { caCertificatePem: '', apiHost: 'localhost', apiPort: 6443, serviceAddress: '10.96.0.1' };
@@ -27,7 +27,7 @@ async function startClosed(t: Parameters<typeof ApiStage.start>[0]) {
   await enforce(api, true);
   const views = container.resolve(LiveViews);
   await roles.follow(views);
-  await authorizer.follow(views, new RefusalBook(clock, async () => {}));
+  await authorizer.follow(views, new DenialReport(clock, async () => {}));
   return api;
 }
 

@@ -1,12 +1,12 @@
 import test from 'ava';
-import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { ApiStage } from '../../harness/api-stage.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';
 
 /** Warns of each value in a ConfigMap's data, and refuses it if it has a value `refused`. */
-const warning: AdmissionPlugIn = {
+const warning: AdmissionPlugin = {
   name: 'Warning',
   looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation !== 'DELETE',
   check: ({ object, warnings }) => {

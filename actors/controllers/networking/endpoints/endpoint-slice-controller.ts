@@ -23,8 +23,8 @@ import { serviceGroups } from './service-slices.js';
 import { isHeadless, selectsPods } from './service-view.js';
 import { HEADLESS, MANAGED_BY, SERVICE_NAME, serviceOf, slicesViewOf } from './slice-view.js';
 import { writeSlices } from './slice-writes.js';
-import { balance, cpuShares, ZONE } from './zone-balance.js';
-import { noting, shownBySlices, triggerTime } from './trigger-time.js';
+import { balanceZones, cpuShares, ZONE } from './zone-balance.js';
+import { withTriggerTime, publishedInSlices, triggerTime } from './trigger-time.js';
 
 const MANAGER = 'endpointslice-controller.k8s.io';
 const ENDPOINTS_MAX = 100;
@@ -88,16 +88,16 @@ export class EndpointSliceController implements Controller {
     const changes = nextSlices(own, groups, ({ metadata }) => deepEqual(metadata.labels, labels), ENDPOINTS_MAX);
     const removed = [...changes.removed, ...existing.filter((slice) => !isOwn(slice))];
     if (changes.written.length + removed.length === 0) return;
-    const trigger = triggerTime(service, pods, shownBySlices(own));
+    const trigger = triggerTime(service, pods, publishedInSlices(own));
     try {
       await writeSlices(
         client,
         service,
         { written: changes.written, removed },
-        { labels, annotations: noting(trigger) },
+        { labels, annotations: withTriggerTime(trigger) },
       );
     } catch (error) {
-      this.#tell(service, error);
+      this.#recordEvent(service, error);
       throw error;
     }
   }
@@ -108,7 +108,7 @@ export class EndpointSliceController implements Controller {
     const shares = () => cpuShares([...this.#nodes.all()].map(([, node]) => node));
     return [...Map.groupBy(groups, ({ addressType }) => addressType)].flatMap(([family, some]) => {
       const before = own.filter(({ addressType }) => addressType === family).flatMap(({ endpoints = [] }) => endpoints);
-      const { groups: balanced, news } = balance(service, some, before, shares);
+      const { groups: balanced, news } = balanceZones(service, some, before, shares);
       if (news) {
         const message = `${news.message}, addressType: ${family}`;
         this.#context.events.record(service, news.type, news.reason, message);
@@ -122,7 +122,7 @@ export class EndpointSliceController implements Controller {
     return node && (node.labels[ZONE] ?? '');
   }
 
-  #tell(service: Service, error: unknown): void {
+  #recordEvent(service: Service, error: unknown): void {
     if (isRoutine(error)) return;
     const { namespace, name } = service.metadata;
     const why = `Error updating Endpoint Slices for Service ${namespace}/${name}: ${messageOf(error)}`;

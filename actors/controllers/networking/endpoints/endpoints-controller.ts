@@ -16,8 +16,8 @@ import { ServicePods } from './service-pods.js';
 import { listedPods, serviceSubsets } from './service-subsets.js';
 import { isHeadless, selectsPods } from './service-view.js';
 import { HEADLESS } from './slice-view.js';
-import { type Subset, truncated } from './subsets.js';
-import { noting, shownByEndpoints, triggerTime } from './trigger-time.js';
+import { type Subset, truncateSubsets } from './subsets.js';
+import { withTriggerTime, publishedInEndpoints, triggerTime } from './trigger-time.js';
 
 const ADDRESSES_MAX = 1_000;
 const OVER_CAPACITY = 'endpoints.kubernetes.io/over-capacity';
@@ -73,7 +73,7 @@ export class EndpointsController implements Controller {
   async #write(service: Service, existing: Endpoints | undefined, client: ResourceClient): Promise<void> {
     const pods = listedPods(service, this.#pods.of(service));
     const all = serviceSubsets(service, pods);
-    const subsets = truncated(all, ADDRESSES_MAX);
+    const subsets = truncateSubsets(all, ADDRESSES_MAX);
     const labels = labelsOf(service);
     const over = subsets === all ? undefined : 'truncated';
     const { metadata } = existing ?? {};
@@ -82,8 +82,8 @@ export class EndpointsController implements Controller {
       deepEqual(metadata?.labels, labels) &&
       metadata?.annotations?.[OVER_CAPACITY] === over;
     if (existing && isRight) return;
-    const trigger = triggerTime(service, pods, existing && shownByEndpoints(existing.subsets));
-    const { [OVER_CAPACITY]: _, ...others } = noting(trigger)(metadata?.annotations);
+    const trigger = triggerTime(service, pods, existing && publishedInEndpoints(existing.subsets));
+    const { [OVER_CAPACITY]: _, ...others } = withTriggerTime(trigger)(metadata?.annotations);
     const annotations = { ...others, ...(over && { [OVER_CAPACITY]: over }) };
     await this.#send(service, existing, { labels, annotations }, subsets, client);
   }
@@ -103,12 +103,12 @@ export class EndpointsController implements Controller {
         await client.create(ENDPOINTS, { ...content, metadata: { name, namespace, ...texts } });
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
-      this.#tell(service, existing, error);
+      this.#recordEvent(service, existing, error);
       throw error;
     }
   }
 
-  #tell(service: Service, existing: Endpoints | undefined, error: unknown): void {
+  #recordEvent(service: Service, existing: Endpoints | undefined, error: unknown): void {
     if (isRoutine(error)) return;
     const { namespace, name } = service.metadata;
     const about = {

@@ -3,11 +3,11 @@ import type { IpFamily } from '../../../../schemas/go/ip-address.js';
 import { ipText, parseIp } from '../../../../schemas/go/ip-address.js';
 import type { SliceGroup } from './next-slices.js';
 import type { Endpoint } from './slice-view.js';
-import { type Address, packed, type Port, reachedBy, type Subset } from './subsets.js';
+import { type Address, packSubsets, type Port, unpackSubsets, type Subset } from './subsets.js';
 
 export const MIRRORED_MAX = 1_000;
 
-export interface Mirrored {
+export interface MirrorResult {
   readonly groups: readonly SliceGroup[];
   /** Number of invalid IP addresses. */
   readonly invalid: number;
@@ -34,7 +34,7 @@ const slicePortOf = ({ name = '', protocol = 'TCP', port, appProtocol }: Port) =
   ...(appProtocol && { appProtocol }),
 });
 
-function mirrorOf({ addresses = [], notReadyAddresses = [], ports = [] }: Subset): Mirrored {
+function mirrorOf({ addresses = [], notReadyAddresses = [], ports = [] }: Subset): MirrorResult {
   const all = [
     ...addresses.map((address) => placed(address, true)),
     ...notReadyAddresses.map((address) => placed(address, false)),
@@ -49,8 +49,8 @@ function mirrorOf({ addresses = [], notReadyAddresses = [], ports = [] }: Subset
   return { groups, invalid: all.length - valid.length, tooMany: Math.max(0, valid.length - MIRRORED_MAX) };
 }
 
-export function mirrored(subsets: readonly Subset[] | undefined): Mirrored {
-  const parts = packed(reachedBy(subsets)).map(mirrorOf);
+export function mirrorSubsets(subsets: readonly Subset[] | undefined): MirrorResult {
+  const parts = packSubsets(unpackSubsets(subsets)).map(mirrorOf);
   return {
     groups: parts.flatMap(({ groups }) => groups),
     invalid: parts.reduce((sum, { invalid }) => sum + invalid, 0),

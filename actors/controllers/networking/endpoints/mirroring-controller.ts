@@ -14,7 +14,7 @@ import type { View } from '../../../../runtime/views/view.js';
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { ObjectKey, Service } from '../../../../schemas/meta/object.js';
-import { MIRRORED_MAX, mirrored, type Mirrored } from './endpoints-mirror.js';
+import { MIRRORED_MAX, mirrorSubsets, type MirrorResult } from './endpoints-mirror.js';
 import { type Endpoints, endpointsView, isElection } from './endpoints-view.js';
 import { nextSlices } from './next-slices.js';
 import { hasSelector, servicesView } from './service-view.js';
@@ -78,8 +78,8 @@ export class MirroringController implements Controller {
   }
 
   async #mirror(endpoints: Endpoints, existing: readonly EndpointSlice[], client: ResourceClient): Promise<void> {
-    const mirror = mirrored(endpoints.subsets);
-    this.#tell(endpoints, mirror);
+    const mirror = mirrorSubsets(endpoints.subsets);
+    this.#recordEvents(endpoints, mirror);
     const { labels, annotations } = textsOf(endpoints);
     const { uid } = endpoints.metadata;
     const isRight = ({ metadata }: EndpointSlice) =>
@@ -90,7 +90,7 @@ export class MirroringController implements Controller {
     await writeSlices(client, endpoints, changes, { labels, annotations: () => annotations });
   }
 
-  #tell(endpoints: Endpoints, { invalid, tooMany }: Mirrored): void {
+  #recordEvents(endpoints: Endpoints, { invalid, tooMany }: MirrorResult): void {
     const tell = (reason: string, message: string) =>
       this.#context.events.record(endpoints, 'Warning', reason, message);
     if (invalid > 0)

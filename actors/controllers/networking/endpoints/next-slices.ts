@@ -1,7 +1,7 @@
 /** Compares existing EndpointSlices with the desired endpoints and returns the slices to write and delete. Pure. */
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import type { IpFamily } from '../../../../schemas/go/ip-address.js';
-import { type Filled, fillSlices } from './slice-group.js';
+import { type FilledSlice, fillSlices } from './slice-group.js';
 import type { Endpoint } from './slice-view.js';
 import { portsKey, type TargetPort } from './target-ports.js';
 
@@ -26,7 +26,7 @@ export interface SliceChanges {
 const keyOf = ({ addressType, ports }: Pick<EndpointSlice, 'addressType' | 'ports'>): string =>
   `${addressType} ${portsKey(ports ?? [])}`;
 
-function filledOf({ endpoints }: SliceGroup, slices: readonly EndpointSlice[], max: number): readonly Filled[] {
+function filledOf({ endpoints }: SliceGroup, slices: readonly EndpointSlice[], max: number): readonly FilledSlice[] {
   if (endpoints.length > 0) return fillSlices(slices, endpoints, max);
   const [slice] = slices;
   return [{ slice, endpoints: [], isChanged: !slice || (slice.endpoints ?? []).length > 0 }];

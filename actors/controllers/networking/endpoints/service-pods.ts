@@ -4,7 +4,7 @@ import type { View, ViewChange } from '../../../../runtime/views/view.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { containsLabels } from '../../../../schemas/meta/label-selector.js';
 import { keyOfObject, type ObjectKey, type Service } from '../../../../schemas/meta/object.js';
-import { gatheringMs } from '../../gathered-changes.js';
+import { batchingDelayMs } from '../../batching-delay.js';
 import { type PodItem, podsView } from '../../pod-view.js';
 import { servicesOf, servicesView } from './service-view.js';
 
@@ -55,7 +55,7 @@ export class ServicePods {
   }
 
   wake(service: ObjectKey): void {
-    this.context.enqueue(service, gatheringMs(this.#sizes.get(service) ?? 0));
+    this.context.enqueue(service, batchingDelayMs(this.#sizes.get(service) ?? 0));
   }
 
   /** Returns the selected pods that have an address, ready or not. */

@@ -3,7 +3,7 @@ import type { Service } from '../../../../schemas/meta/object.js';
 import type { PodItem } from '../../pod-view.js';
 import { familiesOf, hostnameIn, ipsOf } from './service-slices.js';
 import { isHeadless } from './service-view.js';
-import { packed, type Port, type Reached, type Subset } from './subsets.js';
+import { packSubsets, type Port, type AddressPort, type Subset } from './subsets.js';
 import { targetPorts } from './target-ports.js';
 
 /** Returns the pod's IP of the Service's primary family. Endpoints hold only one family. */
@@ -19,7 +19,7 @@ function* portsOf(service: Service, pod: PodItem): Iterable<Port | undefined> {
   for (const { name, ...port } of targetPorts(service, pod.address!)) yield { ...(name && { name }), ...port };
 }
 
-function* reachedIn(service: Service, pods: readonly PodItem[]): Iterable<Reached> {
+function* reachedIn(service: Service, pods: readonly PodItem[]): Iterable<AddressPort> {
   const isEverything = service.spec?.publishNotReadyAddresses === true;
   for (const pod of pods) {
     const ip = ipOf(service, pod);
@@ -38,4 +38,4 @@ export const listedPods = ({ spec }: Service, pods: readonly PodItem[]): readonl
 
 /** `pods` is the result of `listedPods`. */
 export const serviceSubsets = (service: Service, pods: readonly PodItem[]): Subset[] =>
-  packed(reachedIn(service, pods));
+  packSubsets(reachedIn(service, pods));

@@ -13,7 +13,7 @@ export function hasSelector({ spec }: Service): boolean {
 /** Whether the Service's endpoints are derived from pods. */
 export const selectsPods = (service: Service): boolean => service.spec?.type !== 'ExternalName' && hasSelector(service);
 
-const placeOf = (namespace: string, key: string, value: string): string => `${namespace}/${key}=${value}`;
+const labelIndexKey = (namespace: string, key: string, value: string): string => `${namespace}/${key}=${value}`;
 
 /**
  * The `label` index uses one label of the selector, so that a pod's Services are found without a scan. The `balanced`
@@ -26,7 +26,7 @@ export const servicesView: ViewSpec<Service> = {
     label(service) {
       if (!selectsPods(service)) return [];
       const [[key, value] = ['', '']] = Object.entries(service.spec!.selector!);
-      return [placeOf(service.metadata.namespace ?? '', key, value)];
+      return [labelIndexKey(service.metadata.namespace ?? '', key, value)];
     },
     balanced: (service) => (isBalanced(service) ? [''] : []),
   },
@@ -34,7 +34,7 @@ export const servicesView: ViewSpec<Service> = {
 
 export function* servicesOf(services: View<Service>, namespace: string, labels: Labels = {}): Iterable<Service> {
   for (const key in labels) {
-    for (const service of services.by('label', placeOf(namespace, key, labels[key]!)))
+    for (const service of services.by('label', labelIndexKey(namespace, key, labels[key]!)))
       if (containsLabels(service.spec!.selector, labels)) yield service;
   }
 }

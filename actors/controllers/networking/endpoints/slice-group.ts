@@ -6,7 +6,7 @@ import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoin
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { type Endpoint, identityOf } from './slice-view.js';
 
-export interface Filled {
+export interface FilledSlice {
   /** Undefined for a new slice. */
   readonly slice: EndpointSlice | undefined;
   readonly endpoints: Endpoint[];
@@ -14,7 +14,7 @@ export interface Filled {
 }
 
 /** Keeps and updates the endpoints of a slice that are still wanted, and removes them from `wanted`. */
-function keep(slice: EndpointSlice, wanted: Map<string, Endpoint>): Filled {
+function keep(slice: EndpointSlice, wanted: Map<string, Endpoint>): FilledSlice {
   const before = slice.endpoints ?? [];
   const endpoints: Endpoint[] = [];
   for (const endpoint of before) {
@@ -26,14 +26,14 @@ function keep(slice: EndpointSlice, wanted: Map<string, Endpoint>): Filled {
   return { slice, endpoints, isChanged: !deepEqual(endpoints, before) };
 }
 
-const byFullest = (a: Filled, b: Filled) => b.endpoints.length - a.endpoints.length;
+const byFullest = (a: FilledSlice, b: FilledSlice) => b.endpoints.length - a.endpoints.length;
 
 /** Returns the fullest unchanged slice that has room for `count` more endpoints. */
-const roomiest = (filled: readonly Filled[], count: number, max: number): Filled | undefined =>
+const roomiest = (filled: readonly FilledSlice[], count: number, max: number): FilledSlice | undefined =>
   filled.filter(({ isChanged, endpoints }) => !isChanged && endpoints.length + count <= max).sort(byFullest)[0];
 
 /** Fills slices that are being written anyway, then one that has room for all remaining endpoints, then new ones. */
-function place(filled: Filled[], left: Endpoint[], max: number): void {
+function place(filled: FilledSlice[], left: Endpoint[], max: number): void {
   const written = filled.filter(({ isChanged, endpoints }) => isChanged && endpoints.length > 0);
   for (const { endpoints } of written.sort(byFullest)) endpoints.push(...left.splice(0, max - endpoints.length));
   while (left.length > 0) {
@@ -50,7 +50,7 @@ export function fillSlices(
   slices: readonly EndpointSlice[],
   endpoints: readonly Endpoint[],
   max: number,
-): readonly Filled[] {
+): readonly FilledSlice[] {
   const wanted = new Map(endpoints.map((endpoint) => [identityOf(endpoint), endpoint]));
   const filled = slices.map((slice) => keep(slice, wanted));
   place(filled, [...wanted.values()], max);

@@ -10,19 +10,19 @@ export type Address = NonNullable<Subset['addresses']>[number];
 export type Port = NonNullable<Subset['ports']>[number];
 
 /** An address and one of its ports. No port means all ports. */
-export interface Reached {
+export interface AddressPort {
   readonly address: Address;
   readonly ready: boolean;
   readonly port?: Port | undefined;
 }
 
-type Addresses = Map<string, Reached>;
+type Addresses = Map<string, AddressPort>;
 
 /** Includes the UID, because pods may share their node's IP. */
 const idOf = ({ ip, targetRef }: Address): string => `${ip} ${targetRef?.uid ?? ''}`;
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-function byPort(all: Iterable<Reached>): Iterable<{ port: Port | undefined; addresses: Addresses }> {
+function byPort(all: Iterable<AddressPort>): Iterable<{ port: Port | undefined; addresses: Addresses }> {
   const ports = new Map<string, { port: Port | undefined; addresses: Addresses }>();
   for (const one of all) {
     const key = one.port ? portsKey([one.port]) : '';
@@ -46,7 +46,7 @@ function subsetOf(addresses: Addresses, ports: readonly Port[]): Subset {
   };
 }
 
-export function packed(all: Iterable<Reached>): Subset[] {
+export function packSubsets(all: Iterable<AddressPort>): Subset[] {
   const groups = new Map<string, { addresses: Addresses; ports: Port[] }>();
   for (const { port, addresses } of byPort(all)) {
     const key = [...addresses]
@@ -61,7 +61,7 @@ export function packed(all: Iterable<Reached>): Subset[] {
   return subsets.sort((a, b) => byText(portsKey(a.ports ?? []), portsKey(b.ports ?? [])));
 }
 
-export function* reachedBy(subsets: readonly Subset[] = []): Iterable<Reached> {
+export function* unpackSubsets(subsets: readonly Subset[] = []): Iterable<AddressPort> {
   for (const { addresses = [], notReadyAddresses = [], ports = [] } of subsets) {
     for (const port of ports.length > 0 ? ports : [undefined]) {
       for (const address of addresses) yield { address, ready: true, port };
@@ -85,7 +85,7 @@ function shortened(subsets: readonly Subset[], list: 'addresses' | 'notReadyAddr
 }
 
 /** Truncates to `max` addresses, preferring ready ones. Returns the same array if it is within the limit. */
-export function truncated(subsets: Subset[], max: number): Subset[] {
+export function truncateSubsets(subsets: Subset[], max: number): Subset[] {
   const ready = countOf(subsets, 'addresses');
   if (ready + countOf(subsets, 'notReadyAddresses') <= max) return subsets;
   const short = shortened(subsets, 'notReadyAddresses', Math.max(0, max - ready));

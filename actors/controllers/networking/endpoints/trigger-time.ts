@@ -5,7 +5,7 @@ import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoin
 import type { Service } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 import type { PodItem } from '../../pod-view.js';
-import { reachedBy, type Subset } from './subsets.js';
+import { unpackSubsets, type Subset } from './subsets.js';
 
 const TRIGGER_TIME = 'endpoints.kubernetes.io/last-change-trigger-time';
 
@@ -17,7 +17,7 @@ export function withoutTriggerTime(annotations: Annotations = {}): Annotations {
 }
 
 /** Returns a function that sets the trigger time annotation, or removes the old one if `time` is undefined. */
-export const noting =
+export const withTriggerTime =
   (time: string | undefined) =>
   (annotations: Annotations | undefined): Annotations => ({
     ...withoutTriggerTime(annotations),
@@ -40,12 +40,12 @@ export function triggerTime(
 }
 
 /** Returns undefined if there are no slices yet. */
-export function shownBySlices(slices: readonly EndpointSlice[]): ReadonlyMap<string, boolean> | undefined {
+export function publishedInSlices(slices: readonly EndpointSlice[]): ReadonlyMap<string, boolean> | undefined {
   if (slices.length === 0) return undefined;
   const endpoints = slices.flatMap(({ endpoints = [] }) => endpoints);
   return new Map(endpoints.map(({ targetRef, conditions }) => [targetRef?.name ?? '', conditions?.serving === true]));
 }
 
-export function shownByEndpoints(subsets: readonly Subset[] = []): ReadonlyMap<string, boolean> {
-  return new Map([...reachedBy(subsets)].map(({ address, ready }) => [address.targetRef?.name ?? '', ready]));
+export function publishedInEndpoints(subsets: readonly Subset[] = []): ReadonlyMap<string, boolean> {
+  return new Map([...unpackSubsets(subsets)].map(({ address, ready }) => [address.targetRef?.name ?? '', ready]));
 }

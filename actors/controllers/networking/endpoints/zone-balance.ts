@@ -14,9 +14,9 @@ const CONTROL_PLANE = ['node-role.kubernetes.io/control-plane', 'node-role.kuber
 const OVERLOAD = 0.2;
 
 /** Each zone's fraction of all CPUs. */
-export type Shares = ReadonlyMap<string, number>;
+export type ZoneShares = ReadonlyMap<string, number>;
 
-interface Room {
+interface ZoneCapacity {
   readonly fair: number;
   readonly min: number;
   readonly max: number;
@@ -29,16 +29,16 @@ export function isBalanced({ metadata: { annotations = {} } }: Service): boolean
 }
 
 /** Whether the node is a dedicated control-plane node. An untainted one, as in Troupe, counts like any other node. */
-const isSetApart = ({ labels, taints }: NodeItem): boolean =>
+const isExcluded = ({ labels, taints }: NodeItem): boolean =>
   CONTROL_PLANE.some((role) => labels[role] !== undefined && taints.some(({ key }) => key === role));
 
 /** Returns undefined if a ready node lacks a zone or allocatable CPU, or if there are fewer than two zones. */
-export function cpuShares(nodes: Iterable<NodeItem>): Shares | undefined {
+export function cpuShares(nodes: Iterable<NodeItem>): ZoneShares | undefined {
   const cpus = new Map<string, number>();
   let total = 0;
   for (const node of nodes) {
     const { labels, conditions, cpuMillis } = node;
-    if (conditions['Ready'] !== 'True' || isSetApart(node)) continue;
+    if (conditions['Ready'] !== 'True' || isExcluded(node)) continue;
     const { [ZONE]: zone } = labels;
     if (!zone || cpuMillis === 0) return undefined;
     cpus.set(zone, (cpus.get(zone) ?? 0) + cpuMillis);
@@ -48,7 +48,7 @@ export function cpuShares(nodes: Iterable<NodeItem>): Shares | undefined {
 }
 
 /** Returns each zone's fair, minimum and maximum endpoint count, or the reason why no fair allocation exists. */
-function roomOf(count: number, shares: Shares | undefined): ReadonlyMap<string, Room> | string {
+function roomOf(count: number, shares: ZoneShares | undefined): ReadonlyMap<string, ZoneCapacity> | string {
   if (!shares) return 'Insufficient Node information: allocatable CPU or zone not specified on one or more nodes';
   const sizes = `(${count} endpoints, ${shares.size} zones)`;
   if (shares.size > count) return `Insufficient number of endpoints ${sizes}`;
@@ -61,7 +61,7 @@ function roomOf(count: number, shares: Shares | undefined): ReadonlyMap<string, 
   );
 }
 
-function isFair(zones: readonly string[], room: ReadonlyMap<string, Room>): boolean {
+function isFair(zones: readonly string[], room: ReadonlyMap<string, ZoneCapacity>): boolean {
   const counts = Map.groupBy(zones, (zone) => zone);
   if ([...counts.keys()].some((zone) => !room.has(zone))) return false;
   return [...room].every(([zone, { min, max }]) => {
@@ -71,7 +71,7 @@ function isFair(zones: readonly string[], room: ReadonlyMap<string, Room>): bool
 }
 
 /** Assigns each endpoint a zone to serve, moving as few as possible away from their own zone. */
-function spread(zones: readonly string[], room: ReadonlyMap<string, Room>): string[] {
+function spread(zones: readonly string[], room: ReadonlyMap<string, ZoneCapacity>): string[] {
   const surplus = new Map([...room].map(([zone, { fair }]) => [zone, -fair]));
   for (const zone of zones) surplus.set(zone, (surplus.get(zone) ?? 0) + 1);
   const served = [...zones];
@@ -96,7 +96,7 @@ const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready === tru
 function zonesServed(
   groups: readonly SliceGroup[],
   before: readonly Endpoint[],
-  shares: Shares | undefined,
+  shares: ZoneShares | undefined,
 ): ReadonlyMap<string, string> | string {
   const endpoints = groups.flatMap((group) => group.endpoints).filter(isReady);
   const room = roomOf(endpoints.length, shares);
@@ -119,19 +119,19 @@ function withHints(group: SliceGroup, served: ReadonlyMap<string, string>): Slic
   return { ...group, endpoints };
 }
 
-export interface Balanced {
+export interface BalanceResult {
   readonly groups: readonly SliceGroup[];
   /** An event to record on the Service. */
   readonly news?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
 }
 
 /** `groups` and `before` must have the same IP family. */
-export function balance(
+export function balanceZones(
   service: Service,
   groups: readonly SliceGroup[],
   before: readonly Endpoint[],
-  shares: () => Shares | undefined,
-): Balanced {
+  shares: () => ZoneShares | undefined,
+): BalanceResult {
   const wasHinted = before.some(hintOf);
   const disabled = (why: string) => ({ type: 'Warning', reason: 'TopologyAwareHintsDisabled', message: why }) as const;
   if (!isBalanced(service)) {

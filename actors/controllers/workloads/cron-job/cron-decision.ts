@@ -4,8 +4,8 @@ import { findStoredTimeZoneError } from '../../../../schemas/kinds/batch/time-zo
 import type { Job } from '../../../../schemas/meta/object.js';
 import { soonest } from '../workload.js';
 import { surplusOf } from './cron-history.js';
-import { type CronEvent, type CronPlan, type CronSeen, normal, warning } from './cron-plan.js';
-import { type CronBooks, cronBooks, cronStatus } from './cron-status.js';
+import { type CronEvent, type CronPlan, type CronObservation, normal, warning } from './cron-plan.js';
+import { type CronTally, tallyCronJob, cronStatus } from './cron-status.js';
 import { dueTime } from './due-time.js';
 import { scheduledJob } from './scheduled-job.js';
 
@@ -15,9 +15,9 @@ interface Turn extends Pick<CronPlan, 'create' | 'againAtMs'> {
   readonly replaced?: readonly Job[];
 }
 
-export function decideCronJob(seen: CronSeen): CronPlan {
+export function decideCronJob(seen: CronObservation): CronPlan {
   const { cronJob, jobs } = seen;
-  const books = cronBooks(seen);
+  const books = tallyCronJob(seen);
   // Record a new run in the status before its Job can be deleted. The Job is the only other evidence of the run.
   if (cronJob.metadata.deletionTimestamp !== undefined || books.hasNewRun)
     return { events: books.events, remove: [], status: cronStatus(books, []) };
@@ -27,7 +27,7 @@ export function decideCronJob(seen: CronSeen): CronPlan {
 }
 
 /** Starts nothing if the CronJob is suspended or has an invalid schedule or time zone. */
-function turnOf(seen: CronSeen, books: CronBooks): Turn {
+function turnOf(seen: CronObservation, books: CronTally): Turn {
   const { schedule: text, timeZone, suspend } = seen.cronJob.spec;
   const whyNoZone = timeZone === undefined ? undefined : findStoredTimeZoneError(timeZone);
   if (whyNoZone !== undefined) {
@@ -41,7 +41,7 @@ function turnOf(seen: CronSeen, books: CronBooks): Turn {
   return { events: [warning('UnparseableSchedule', message, text)] };
 }
 
-function dueTurn(seen: CronSeen, books: CronBooks, schedule: Schedule): Turn {
+function dueTurn(seen: CronObservation, books: CronTally, schedule: Schedule): Turn {
   const { schedule: text, startingDeadlineSeconds: seconds } = seen.cronJob.spec;
   const { dueMs, nextMs: againAtMs, events } = dueTime(seen, books.lastMs, schedule);
   if (dueMs === undefined) {
@@ -61,7 +61,7 @@ function dueTurn(seen: CronSeen, books: CronBooks, schedule: Schedule): Turn {
   return { ...turn, events: turn.events ?? events, againAtMs: soonest([againAtMs, missedAtMs]) };
 }
 
-function runAt({ cronJob, jobs }: CronSeen, { active }: CronBooks, dueMs: number): Turn {
+function runAt({ cronJob, jobs }: CronObservation, { active }: CronTally, dueMs: number): Turn {
   const { concurrencyPolicy } = cronJob.spec;
   const create = scheduledJob(cronJob, dueMs);
   // Job names have minute resolution, so `@every 10s` creates at most one Job per minute.

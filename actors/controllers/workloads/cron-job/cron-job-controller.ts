@@ -20,7 +20,7 @@ import {
 } from '../../../../schemas/meta/object.js';
 import { isAlreadyExists, isNamespaceTerminating, messageOf, unlessGone } from '../../write-errors.js';
 import { jobsView } from '../job/job-workload.js';
-import type { Told } from '../pod-words.js';
+import type { EventText } from '../pod-event-messages.js';
 import { decideCronJob } from './cron-decision.js';
 import type { CronEvent, CronPlan } from './cron-plan.js';
 import { FirstStart } from './first-start.js';
@@ -37,7 +37,7 @@ export class CronJobController implements Controller {
   readonly home = podsHome;
   readonly concurrency = 16;
   /** The events of each CronJob's previous reconcile, which are not recorded again. */
-  readonly #told = new Map<ObjectKey, ReadonlySet<string>>();
+  readonly #recorded = new Map<ObjectKey, ReadonlySet<string>>();
   readonly #firstStart = new FirstStart(this.name);
   #context!: ControllerContext;
   #cronJobs!: View<CronJob>;
@@ -60,22 +60,22 @@ export class CronJobController implements Controller {
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const firstStartMs = await this.#firstStart.atMs(client, this.#context, this.#cronJobs);
-    if (key === CLOCK) return this.#lookAtClock();
+    if (key === CLOCK) return this.#checkClock();
     const cronJob = this.#cronJobs.get(key);
     if (!cronJob) {
-      this.#told.delete(key);
+      this.#recorded.delete(key);
       return done;
     }
     const jobs = [...this.#jobs.by('owner', cronJob.metadata.uid)];
     const missing = await this.#missingOf(cronJob, client);
     const { clock } = this.#context;
     const plan = decideCronJob({ cronJob, jobs, missing, firstStartMs, nowMs: clock.now() });
-    await this.#carryOut(cronJob, plan, client);
+    await this.#applyPlan(cronJob, plan, client);
     return plan.againAtMs === undefined ? done : again(Math.max(1, plan.againAtMs - clock.now()));
   }
 
   /** Enqueues all CronJobs after a clock jump. Timers notice neither a clock change nor a suspended machine. */
-  #lookAtClock(): Outcome {
+  #checkClock(): Outcome {
     const { clock, enqueue } = this.#context;
     const aheadMs = clock.now() - clock.monotonic();
     if (Math.abs(aheadMs - this.#aheadMs) > CLOCK_JUMP_MS) for (const [key] of this.#cronJobs.all()) enqueue(key);
@@ -97,8 +97,8 @@ export class CronJobController implements Controller {
   }
 
   /** Writes the status even if the new Job cannot be created. */
-  async #carryOut(cronJob: CronJob, plan: CronPlan, client: ResourceClient): Promise<void> {
-    this.#tellOnce(cronJob, plan.events);
+  async #applyPlan(cronJob: CronJob, plan: CronPlan, client: ResourceClient): Promise<void> {
+    this.#recordOnce(cronJob, plan.events);
     for (const job of plan.remove) await this.#remove(cronJob, job, client);
     const error = plan.create && (await this.#create(cronJob, plan.create, client));
     if (!deepEqual(cronJob.status ?? {}, plan.status))
@@ -106,16 +106,16 @@ export class CronJobController implements Controller {
     if (error !== undefined) throw error;
   }
 
-  #tellOnce(cronJob: CronJob, events: readonly CronEvent[]): void {
+  #recordOnce(cronJob: CronJob, events: readonly CronEvent[]): void {
     const key = keyOfObject(cronJob);
-    const before = this.#told.get(key);
+    const before = this.#recorded.get(key);
     const idOf = ({ reason, about }: CronEvent) => `${reason} ${about}`;
-    for (const event of events) if (!before?.has(idOf(event))) this.#tell(cronJob, event);
-    if (events.length > 0) this.#told.set(key, new Set(events.map(idOf)));
-    else this.#told.delete(key);
+    for (const event of events) if (!before?.has(idOf(event))) this.#record(cronJob, event);
+    if (events.length > 0) this.#recorded.set(key, new Set(events.map(idOf)));
+    else this.#recorded.delete(key);
   }
 
-  #tell(cronJob: CronJob, { type, reason, message }: Told): void {
+  #record(cronJob: CronJob, { type, reason, message }: EventText): void {
     this.#context.events.record(cronJob, type, reason, message);
   }
 
@@ -125,9 +125,9 @@ export class CronJobController implements Controller {
     const message = { preconditions: { uid }, propagationPolicy: 'Background' } as const;
     try {
       if (await unlessGone(client.delete(jobsView.type, keyOfObject(job), message)))
-        this.#tell(cronJob, { type: 'Normal', reason: 'SuccessfulDelete', message: `Deleted job ${name}` });
+        this.#record(cronJob, { type: 'Normal', reason: 'SuccessfulDelete', message: `Deleted job ${name}` });
     } catch (error) {
-      this.#tell(cronJob, { type: 'Warning', reason: 'FailedDelete', message: `Deleted job: ${messageOf(error)}` });
+      this.#record(cronJob, { type: 'Warning', reason: 'FailedDelete', message: `Deleted job: ${messageOf(error)}` });
       throw error;
     }
   }
@@ -137,13 +137,13 @@ export class CronJobController implements Controller {
     try {
       await client.create(jobsView.type, draft);
       const message = `Created job ${draft.metadata.name}`;
-      this.#tell(cronJob, { type: 'Normal', reason: 'SuccessfulCreate', message });
+      this.#record(cronJob, { type: 'Normal', reason: 'SuccessfulCreate', message });
       return undefined;
     } catch (error) {
       if (isNamespaceTerminating(error)) return undefined;
       // If another Job has the name, do not retry: the next run has a different name.
       const event = { type: 'Warning', reason: 'FailedCreate', message: `Error creating job: ${messageOf(error)}` };
-      this.#tell(cronJob, event as Told);
+      this.#record(cronJob, event as EventText);
       return isAlreadyExists(error) ? undefined : error;
     }
   }

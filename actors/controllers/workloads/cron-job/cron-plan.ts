@@ -1,9 +1,9 @@
 /** The input and output of a CronJob's decision. */
 import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import type { CronJob, Job } from '../../../../schemas/meta/object.js';
-import type { Told } from '../pod-words.js';
+import type { EventText } from '../pod-event-messages.js';
 
-export interface CronSeen {
+export interface CronObservation {
   readonly cronJob: CronJob;
   /** The Jobs that the CronJob controls. */
   readonly jobs: readonly Job[];
@@ -15,7 +15,7 @@ export interface CronSeen {
 }
 
 /** An event that is recorded once per subject, however often it is observed. */
-export interface CronEvent extends Told {
+export interface CronEvent extends EventText {
   /** The subject: a Job's UID, a scheduled time or the schedule. */
   readonly about: string;
 }

@@ -2,14 +2,14 @@
 import type { CronJob, Job } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 import { finishOf } from '../job/job-finish.js';
-import { type CronEvent, type CronSeen, normal, warning } from './cron-plan.js';
+import { type CronEvent, type CronObservation, normal, warning } from './cron-plan.js';
 import { scheduledMsOf } from './scheduled-job.js';
 import { plausibleTime } from './wrong-clock.js';
 
 type Status = NonNullable<CronJob['status']>;
 type Active = NonNullable<Status['active']>;
 
-export interface CronBooks {
+export interface CronTally {
   readonly active: Active;
   /** Whether a Job was created that the status does not record yet. */
   readonly hasNewRun: boolean;
@@ -23,7 +23,7 @@ export interface CronBooks {
  * Counts the Jobs in `status.active` and those created since. A controller that crashed before its status write leaves
  * no other record of them.
  */
-export function cronBooks({ cronJob, jobs, missing, nowMs }: CronSeen): CronBooks {
+export function tallyCronJob({ cronJob, jobs, missing, nowMs }: CronObservation): CronTally {
   const { active: before = [], lastScheduleTime, lastSuccessfulTime } = cronJob.status ?? {};
   const plausible = (timeMs: number | undefined) => plausibleTime(timeMs, nowMs);
   const knownMs = plausible(timeOf(lastScheduleTime));
@@ -70,7 +70,7 @@ function eventOf(job: Job, isOwn: boolean): CronEvent[] {
 }
 
 /** `removed` are the Jobs that this reconcile deletes. */
-export function cronStatus({ active, lastMs, lastSuccessMs }: CronBooks, removed: readonly Job[]): Status {
+export function cronStatus({ active, lastMs, lastSuccessMs }: CronTally, removed: readonly Job[]): Status {
   const gone = new Set(removed.map(({ metadata }) => metadata.uid));
   const left = active.filter(({ uid = '' }) => !gone.has(uid));
   return {

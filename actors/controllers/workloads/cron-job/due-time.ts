@@ -2,7 +2,7 @@
 import { SCHEDULED_SINCE } from '../../../../schemas/kinds/batch/scheduled-since.js';
 import type { Schedule } from '../../../../schemas/kinds/batch/cron-schedule.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
-import { type CronEvent, type CronSeen, normal, warning } from './cron-plan.js';
+import { type CronEvent, type CronObservation, normal, warning } from './cron-plan.js';
 
 export interface DueTime {
   /** If several times were missed, only the latest one runs. */
@@ -16,7 +16,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const MISSED_MAX = 100;
 
-export function dueTime(seen: CronSeen, lastMs: number | undefined, schedule: Schedule): DueTime {
+export function dueTime(seen: CronObservation, lastMs: number | undefined, schedule: Schedule): DueTime {
   const { timeZone } = seen.cronJob.spec;
   const fromMs = countedFromMs(seen, lastMs);
   const dueMs = schedule.latest(fromMs, seen.nowMs, timeZone);
@@ -40,7 +40,7 @@ const CHANGES = {
 const TOO_MANY = 'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
 
 /** Returns the time after which runs are due. A changed schedule applies only from the time of the change. */
-function countedFromMs({ cronJob, firstStartMs, nowMs }: CronSeen, lastMs: number | undefined): number {
+function countedFromMs({ cronJob, firstStartMs, nowMs }: CronObservation, lastMs: number | undefined): number {
   const { creationTimestamp, annotations } = cronJob.metadata;
   const sinceMs = parseTime(annotations?.[SCHEDULED_SINCE] ?? '') || 0;
   // A time in the future was recorded while the clock was ahead: only a run that is due just now is started.

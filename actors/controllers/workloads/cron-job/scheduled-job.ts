@@ -46,5 +46,5 @@ export function scheduledMsOf({ metadata }: Job, cronJob: CronJob): number | und
 }
 
 /** Whether the Job is newer than the status records. If it were deleted now, the CronJob would create it again. */
-export const isUnnoted = (job: Job, cronJob: CronJob): boolean =>
+export const isUnrecorded = (job: Job, cronJob: CronJob): boolean =>
   (scheduledMsOf(job, cronJob) ?? 0) > (parseTime(cronJob.status?.lastScheduleTime ?? '') || 0);

@@ -2,15 +2,15 @@
 import type { LabelSelector } from '../../../../schemas/meta/label-selector.js';
 import type { ControllerRevision, DaemonSet } from '../../../../schemas/meta/object.js';
 import type { NodeItem } from '../../node-view.js';
-import { daemonTemplate, HASH, hashOf, isOfToday, revisionLabels } from './daemon-pod.js';
-import { type Place, placesOf, waitingPods } from './daemon-places.js';
+import { daemonTemplate, HASH, hashOf, hasCurrentTemplate, revisionLabels } from './daemon-pod.js';
+import { type NodePods, groupPodsByNode, waitingPods } from './daemon-nodes.js';
 import { nextReplacements, rolloutLimits } from './daemon-rollout.js';
 import { daemonStatus } from './daemon-status.js';
 import { type DaemonRules, type PodChanges, upkeepOf } from './daemon-upkeep.js';
 import { nextAvailableMs, type PodItem } from '../../pod-view.js';
 import { daemonSetHistory, type History, historyOf } from '../revision-history.js';
 import { type OwnedRevisions, revisionsView } from '../revisions.js';
-import { type Plan, type Seen, soonest, type Step } from '../workload.js';
+import { type Plan, type WorkloadObservation, soonest, type Step } from '../workload.js';
 
 /** Maximum number of pods created, and of pods deleted, per reconcile. */
 const BURST_MAX = 250;
@@ -30,7 +30,7 @@ export function selectorOf({ spec: { selector } }: DaemonSet): LabelSelector | u
   return Object.keys(matchLabels).length + matchExpressions.length === 0 ? undefined : selector;
 }
 
-export function decideDaemons(seen: Seen<DaemonSet> & DaemonFacts): Plan<DaemonSet> {
+export function decideDaemons(seen: WorkloadObservation<DaemonSet> & DaemonFacts): Plan<DaemonSet> {
   const { owner, pods, nodes, goneNodes } = seen;
   const asItWas = () => owner.status;
   // Its revisions may already be deleted, and the status cannot be computed without them.
@@ -38,7 +38,7 @@ export function decideDaemons(seen: Seen<DaemonSet> & DaemonFacts): Plan<DaemonS
   if (!selectorOf(owner)) return { steps: [{ tell: SELECTS_ALL }], status: asItWas };
   const history = historyFor(seen);
   const rules = rulesOf(seen, history);
-  const places = placesOf(daemonTemplate(owner), nodes, pods);
+  const places = groupPodsByNode(daemonTemplate(owner), nodes, pods);
   const upkeep = upkeepOf(places, rules);
   // Nothing else deletes pods that are waiting for a deleted node.
   upkeep.remove.push(...waitingPods(pods).filter(({ targetNode }) => goneNodes.has(targetNode)));
@@ -61,13 +61,16 @@ const SELECTS_ALL = {
   message: 'This daemon set is selecting all pods. A non-empty selector is required.',
 } as const;
 
-function historyFor({ owner, pods, revisions }: Seen<DaemonSet> & DaemonFacts): History {
+function historyFor({ owner, pods, revisions }: WorkloadObservation<DaemonSet> & DaemonFacts): History {
   const hashes = new Set(pods.map(hashOf));
   const isLive = ({ metadata }: ControllerRevision) => hashes.has(hashOf(metadata));
   return historyOf(owner, { ...revisions, isLive }, daemonSetHistory);
 }
 
-function rulesOf({ owner, nowMs, overAtMs, revisions }: Seen<DaemonSet> & DaemonFacts, history: History): DaemonRules {
+function rulesOf(
+  { owner, nowMs, overAtMs, revisions }: WorkloadObservation<DaemonSet> & DaemonFacts,
+  history: History,
+): DaemonRules {
   const today = revisionLabels(owner, history.hash);
   const merged = mergedHashes(history);
   const others = hashesOf(revisions.owned.filter(({ metadata }) => metadata.name !== history.current));
@@ -76,7 +79,7 @@ function rulesOf({ owner, nowMs, overAtMs, revisions }: Seen<DaemonSet> & Daemon
     overAtMs,
     minReadySeconds: owner.spec.minReadySeconds ?? 0,
     hasSurge: rolloutLimits(owner, 1).surge > 0,
-    isNew: (pod) => merged.has(hashOf(pod)) || isOfToday(pod, today, others),
+    isNew: (pod) => merged.has(hashOf(pod)) || hasCurrentTemplate(pod, today, others),
   };
 }
 
@@ -87,7 +90,7 @@ const mergedHashes = ({ duplicates }: History) => hashesOf(duplicates);
 
 const isQuiet = ({ create, remove }: PodChanges) => create.length + remove.length === 0;
 
-function rolloutOf(owner: DaemonSet, places: readonly Place[], rules: DaemonRules): PodChanges {
+function rolloutOf(owner: DaemonSet, places: readonly NodePods[], rules: DaemonRules): PodChanges {
   if (owner.spec.updateStrategy?.type === 'OnDelete') return { create: [], remove: [] };
   const desired = places.filter(({ starts }) => starts).length;
   return nextReplacements(places, rolloutLimits(owner, desired), rules);

@@ -48,7 +48,7 @@ export const hashOf = ({ labels }: { labels?: PodItem['labels'] }): string | und
  * pods of an earlier DaemonSet may have the same one with another template. `others` are the hashes of all non-current
  * revisions.
  */
-export function isOfToday(
+export function hasCurrentTemplate(
   pod: PodItem,
   { [HASH]: hash, [GENERATION]: generation }: Readonly<Record<string, string>>,
   others: ReadonlySet<string | undefined>,

@@ -3,7 +3,7 @@
  * many. Pure.
  */
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
-import type { Place } from './daemon-places.js';
+import type { NodePods } from './daemon-nodes.js';
 import type { DaemonRules, PodChanges } from './daemon-upkeep.js';
 import { isAvailable, type PodItem } from '../../pod-view.js';
 import { scaled } from '../rollout-math.js';
@@ -22,13 +22,13 @@ export function rolloutLimits({ spec: { updateStrategy } }: Pick<DaemonSet, 'spe
 }
 
 interface Pair {
-  readonly place: Place;
+  readonly place: NodePods;
   readonly newOne: PodItem | undefined;
   readonly oldOne: PodItem | undefined;
 }
 
 export function nextReplacements(
-  places: readonly Place[],
+  places: readonly NodePods[],
   { surge, unavailable }: RolloutLimits,
   rules: DaemonRules,
 ): PodChanges {

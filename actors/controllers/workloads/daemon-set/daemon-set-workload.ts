@@ -6,9 +6,9 @@ import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
 import { type NodeItem, nodesView } from '../../node-view.js';
 import { decideDaemons, type DaemonFacts, selectorOf } from './daemon-decision.js';
-import { waitingPods } from './daemon-places.js';
+import { waitingPods } from './daemon-nodes.js';
 import { daemonTemplate } from './daemon-pod.js';
-import { FailureBackOff } from '../failure-back-off.js';
+import { FailureBackoff } from '../failure-backoff.js';
 import { type Placement, placementOf } from '../placement.js';
 import { type PodItem, podsView } from '../../pod-view.js';
 import { revisedBy, revisionsOf, revisionsView } from '../revisions.js';
@@ -36,7 +36,7 @@ async function openDaemons(
   const [nodes, revisions] = await Promise.all([views.of(nodesView), views.of(revisionsView)]);
   watchChanges(nodes, (change) => movedBy(owners, change));
   watchChanges(revisions, (change) => revisedBy(owners, change, selectorOf));
-  const backOff = new FailureBackOff(BACK_OFF_MAX_MS);
+  const backOff = new FailureBackoff(BACK_OFF_MAX_MS);
   return async ({ owner, pods, nowMs }, client) => {
     const { uid, generation } = owner.metadata;
     const claimant = { type: owners.type, object: owner, selector: selectorOf(owner) };

@@ -1,14 +1,14 @@
 /** Computes a DaemonSet's status. Pure. */
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
-import type { Place } from './daemon-places.js';
+import type { NodePods } from './daemon-nodes.js';
 import type { DaemonRules } from './daemon-upkeep.js';
 import { isAvailable } from '../../pod-view.js';
-import { shown } from '../replica-status.js';
+import { countIfNonZero } from '../replica-status.js';
 
 /** Each node is counted by its oldest pod, so a node that runs both an old and a new pod is not updated yet. */
 export function daemonStatus(
   { metadata, status }: DaemonSet,
-  places: readonly Place[],
+  places: readonly NodePods[],
   { isNew, minReadySeconds, nowMs }: DaemonRules,
   collisionCount: number | undefined,
 ): DaemonSet['status'] {
@@ -20,11 +20,11 @@ export function daemonStatus(
     ...(collisionCount !== undefined && { collisionCount }),
     currentNumberScheduled: pods.length,
     desiredNumberScheduled: wanted.length,
-    ...shown('numberAvailable', available),
+    ...countIfNonZero('numberAvailable', available),
     numberMisscheduled: places.filter(({ starts, pods: { length } }) => !starts && length > 0).length,
     numberReady: pods.filter(({ ready }) => ready).length,
-    ...shown('numberUnavailable', wanted.length - available),
-    ...shown('observedGeneration', metadata.generation ?? 0),
-    ...shown('updatedNumberScheduled', pods.filter(isNew).length),
+    ...countIfNonZero('numberUnavailable', wanted.length - available),
+    ...countIfNonZero('observedGeneration', metadata.generation ?? 0),
+    ...countIfNonZero('updatedNumberScheduled', pods.filter(isNew).length),
   };
 }

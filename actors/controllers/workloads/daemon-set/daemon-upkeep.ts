@@ -1,7 +1,7 @@
 /** Finds missing and surplus DaemonSet pods on each node, independently of any rollout. Pure. */
 import { isActive, isAvailable, isFinished, type PodItem } from '../../pod-view.js';
-import type { Told } from '../pod-words.js';
-import type { Place } from './daemon-places.js';
+import type { EventText } from '../pod-event-messages.js';
+import type { NodePods } from './daemon-nodes.js';
 
 export interface PodChanges {
   /** Names of the nodes on which to create a pod. */
@@ -10,7 +10,7 @@ export interface PodChanges {
 }
 
 export interface Upkeep extends PodChanges {
-  readonly tell: Told[];
+  readonly tell: EventText[];
   /** When the back-offs of the retained failed pods end. */
   readonly waitsUntilMs: number[];
 }
@@ -26,7 +26,7 @@ export interface DaemonRules {
   readonly overAtMs: ReadonlyMap<string, number>;
 }
 
-export function upkeepOf(places: readonly Place[], rules: DaemonRules): Upkeep {
+export function upkeepOf(places: readonly NodePods[], rules: DaemonRules): Upkeep {
   const upkeep: Upkeep = { create: [], remove: [], tell: [], waitsUntilMs: [] };
   for (const place of places) {
     const { node, pods, starts, stays } = place;
@@ -38,17 +38,21 @@ export function upkeepOf(places: readonly Place[], rules: DaemonRules): Upkeep {
   return upkeep;
 }
 
-function keepOne({ node, pods, starts }: Place, upkeep: Upkeep, rules: DaemonRules): void {
+function keepOne({ node, pods, starts }: NodePods, upkeep: Upkeep, rules: DaemonRules): void {
   const living = pods.filter(isActive);
   const finished = pods.filter((pod) => !pod.terminating && isFinished(pod));
-  const waiting = finished.filter((pod) => !clearAway(pod, upkeep, rules));
+  const waiting = finished.filter((pod) => !removeFinished(pod, upkeep, rules));
   // With surge, the replacement is created while the old pod is still terminating.
   if (rules.hasSurge && starts && living.length + waiting.length === 0) upkeep.create.push(node.name);
   if (living.length > 1) upkeep.remove.push(...(rules.hasSurge ? beyondPair(living, rules) : living.slice(1)));
 }
 
 /** Schedules a finished pod for deletion. Returns false if it failed and is still in back-off. */
-function clearAway(pod: PodItem, { remove, tell, waitsUntilMs }: Upkeep, { nowMs, overAtMs }: DaemonRules): boolean {
+function removeFinished(
+  pod: PodItem,
+  { remove, tell, waitsUntilMs }: Upkeep,
+  { nowMs, overAtMs }: DaemonRules,
+): boolean {
   const hasFailed = pod.phase === 'Failed';
   const atMs = hasFailed ? (overAtMs.get(pod.uid) ?? nowMs) : nowMs;
   if (atMs > nowMs) {

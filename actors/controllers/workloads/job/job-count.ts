@@ -5,7 +5,7 @@
  */
 import type { Job } from '../../../../schemas/meta/object.js';
 import { isFinished } from '../../pod-view.js';
-import type { Seen } from '../workload.js';
+import type { WorkloadObservation } from '../workload.js';
 import { IndexSet } from './index-set.js';
 import type { JobPod } from './job-pod.js';
 import { verdictOn } from './job-policies.js';
@@ -35,7 +35,7 @@ const uidsIn = ({ status }: Job): Uids => {
 };
 
 /** All successes and failures so far, whether or not the status counts them yet. */
-export interface Ends {
+export interface PodOutcomes {
   readonly succeeded: number;
   readonly failed: number;
   /** Undefined unless the Job is Indexed. */
@@ -51,10 +51,10 @@ function uncountedOf(owner: Job, pods: readonly JobPod[]): readonly JobPod[] {
   return pods.filter((pod) => pod.isTracked && hasPlace(pod, owner) && !listed.has(pod.uid));
 }
 
-export const countsEnds = (owner: Job, pods: readonly JobPod[]): boolean =>
+export const isCountingOutcomes = (owner: Job, pods: readonly JobPod[]): boolean =>
   uncountedOf(owner, pods).some((pod) => pod.phase === 'Succeeded' || hasFailed(pod, owner));
 
-export function endsOf({ owner, pods }: Seen<Job, JobPod>): Ends {
+export function outcomesOf({ owner, pods }: WorkloadObservation<Job, JobPod>): PodOutcomes {
   const { status = {}, spec } = owner;
   const uids = uidsIn(owner);
   const fresh = uncountedOf(owner, pods);
@@ -78,7 +78,7 @@ function failedIndexesOf(job: Job, failures: readonly JobPod[]): IndexSet | unde
   return IndexSet.parse(job.status?.failedIndexes, completions).with(lost.map(({ index }) => index));
 }
 
-export interface Books {
+export interface JobTally {
   readonly succeeded: number;
   readonly failed: number;
   readonly uncounted: Uids;
@@ -98,7 +98,11 @@ export interface Closing {
 const NOBODY: ReadonlySet<JobPod> = new Set();
 
 /** `released` are the pods whose finalizer has been removed since they were observed. */
-export function booksOf({ owner, pods }: Seen<Job, JobPod>, closing: Closing, released = NOBODY): Books {
+export function tallyJob(
+  { owner, pods }: WorkloadObservation<Job, JobPod>,
+  closing: Closing,
+  released = NOBODY,
+): JobTally {
   const { status = {}, spec } = owner;
   const uids = uidsIn(owner);
   const tracked = pods.filter(({ isTracked }) => isTracked);
@@ -111,7 +115,7 @@ export function booksOf({ owner, pods }: Seen<Job, JobPod>, closing: Closing, re
   const counted = IndexSet.parse(status.completedIndexes, spec.completions ?? 0);
   const done: JobPod[] = [];
   for (const pod of tracked) {
-    const end = listed.has(pod.uid) ? 'none' : endOf(pod, owner, closing, counted);
+    const end = listed.has(pod.uid) ? 'none' : outcomeOf(pod, owner, closing, counted);
     if (end === 'none') done.push(pod);
     else if (end !== 'later' && left.succeeded.length + left.failed.length < UNCOUNTED_MAX) left[end].push(pod.uid);
   }
@@ -124,7 +128,7 @@ export function booksOf({ owner, pods }: Seen<Job, JobPod>, closing: Closing, re
 }
 
 /** Returns how to count a pod now. `none` means that it has been counted or never will be. */
-function endOf(pod: JobPod, job: Job, closing: Closing, counted: IndexSet): keyof Uids | 'later' | 'none' {
+function outcomeOf(pod: JobPod, job: Job, closing: Closing, counted: IndexSet): keyof Uids | 'later' | 'none' {
   if (!hasPlace(pod, job)) return isFinished(pod) || pod.terminating || closing.isOver ? 'none' : 'later';
   if (pod.phase === 'Succeeded') {
     if (!isIndexed(job)) return 'succeeded';

@@ -1,21 +1,21 @@
 /** Decides a Job's next actions. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
 import { isActive, isFinished } from '../../pod-view.js';
-import { type Plan, type Seen, soonest } from '../workload.js';
-import type { JobSeen } from './job-back-off.js';
-import { booksOf, type Closing, endsOf } from './job-count.js';
-import { deadlineMs, endingOf, endingSaid } from './job-ending.js';
-import { type Course, eventsOf } from './job-events.js';
+import { type Plan, type WorkloadObservation, soonest } from '../workload.js';
+import type { JobObservation } from './job-backoff.js';
+import { tallyJob, type Closing, outcomesOf } from './job-count.js';
+import { deadlineMs, decideJobResult, recordedJobResult } from './job-result.js';
+import { type JobProgress, eventsOf } from './job-events.js';
 import { type JobPod, trackedAgain, untracked } from './job-pod.js';
-import { lastFailuresOf, leftAtEnd, type Sizing, sizingOf } from './job-size.js';
+import { lastFailuresOf, remainingActivePods, type Sizing, sizingOf } from './job-size.js';
 import { jobStatus } from './job-status.js';
 
 const NOTHING: Sizing = { create: [], remove: [] };
 
-export function decideJob(seen: JobSeen): Plan<Job> {
+export function decideJob(seen: JobObservation): Plan<Job> {
   const { owner, pods, nowMs } = seen;
   const { ends, ending, isSaid, isClosed, closing, sizing } = prospectOf(seen);
-  const books = booksOf(seen, closing);
+  const books = tallyJob(seen, closing);
   // Surplus pods must not count as failed, so their finalizer is removed before they are deleted.
   const released = new Set([...books.done, ...sizing.remove.filter(({ isTracked }) => isTracked)]);
   const isSettled = ending !== undefined && isSettledBy(seen, closing, released);
@@ -23,14 +23,14 @@ export function decideJob(seen: JobSeen): Plan<Job> {
   return {
     steps: [
       { write: [...released].map(untracked) },
-      { remove: isSaid ? leftAtEnd(pods) : sizing.remove },
+      { remove: isSaid ? remainingActivePods(pods) : sizing.remove },
       { write: isClosed ? [] : lapsed(pods, sizing.remove).map(trackedAgain) },
       { create: sizing.create },
       ...events.map((tell) => ({ tell })),
     ],
     status(failure) {
       const outlook = { ends, ending, isSettled: isSettled && !failure };
-      return jobStatus(seen, outlook, failure ? books : booksOf(seen, closing, released));
+      return jobStatus(seen, outlook, failure ? books : tallyJob(seen, closing, released));
     },
     againAtMs: soonest([deadlineMs(owner, nowMs), sizing.againAtMs]),
   };
@@ -43,19 +43,19 @@ export function decideJob(seen: JobSeen): Plan<Job> {
 const lapsed = (pods: readonly JobPod[], remove: readonly JobPod[]) =>
   pods.filter((pod) => isActive(pod) && !pod.isTracked && !remove.includes(pod));
 
-interface Prospect extends Omit<Course, 'isSettled'> {
+interface Prospect extends Omit<JobProgress, 'isSettled'> {
   /** The Job is finishing or being deleted, so no pods are created or retained for it. */
   readonly isClosed: boolean;
   readonly closing: Closing;
   readonly sizing: Sizing;
 }
 
-function prospectOf(seen: JobSeen): Prospect {
+function prospectOf(seen: JobObservation): Prospect {
   const { owner } = seen;
-  const ends = endsOf(seen);
+  const ends = outcomesOf(seen);
   // The result is recorded before any pod is deleted because of it. The remaining pods may not reproduce it.
-  const said = endingSaid(owner);
-  const ending = said ?? endingOf(seen, ends);
+  const said = recordedJobResult(owner);
+  const ending = said ?? decideJobResult(seen, ends);
   const isSaid = said !== undefined;
   const isGoing = owner.metadata.deletionTimestamp !== undefined;
   const isClosed = ending !== undefined || isGoing;
@@ -67,8 +67,8 @@ function prospectOf(seen: JobSeen): Prospect {
 }
 
 /** Whether all pods have finished and been counted. */
-function isSettledBy(seen: Seen<Job, JobPod>, closing: Closing, released: ReadonlySet<JobPod>): boolean {
-  const { succeeded, failed } = booksOf(seen, closing, released).uncounted;
+function isSettledBy(seen: WorkloadObservation<Job, JobPod>, closing: Closing, released: ReadonlySet<JobPod>): boolean {
+  const { succeeded, failed } = tallyJob(seen, closing, released).uncounted;
   const isDone = (pod: JobPod) => isFinished(pod) && (!pod.isTracked || released.has(pod));
   return succeeded.length + failed.length === 0 && seen.pods.every(isDone);
 }

@@ -1,8 +1,8 @@
 /** Computes a Job's events. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
-import type { Told } from '../pod-words.js';
-import type { Seen } from '../workload.js';
-import type { Books } from './job-count.js';
+import type { EventText } from '../pod-event-messages.js';
+import type { WorkloadObservation } from '../workload.js';
+import type { JobTally } from './job-count.js';
 import type { JobPod } from './job-pod.js';
 import { isSuspended, type Outlook } from './job-status.js';
 
@@ -11,26 +11,30 @@ const DISRUPTED = 'DisruptionTarget=True';
 const DISRUPTION_COUNTED =
   'A pod was evicted or lost its node, which counts as a failure. A podFailurePolicy can ignore pods with the DisruptionTarget condition';
 
-const normal = (reason: string, message: string): Told => ({ type: 'Normal', reason, message });
-const warning = (reason: string, message: string): Told => ({ type: 'Warning', reason, message });
+const normal = (reason: string, message: string): EventText => ({ type: 'Normal', reason, message });
+const warning = (reason: string, message: string): EventText => ({ type: 'Warning', reason, message });
 
-export interface Course extends Outlook {
+export interface JobProgress extends Outlook {
   /** The status already records the Job's result. */
   readonly isSaid: boolean;
 }
 
-export function eventsOf(seen: Seen<Job, JobPod>, course: Course, books: Books): readonly Told[] {
+export function eventsOf(
+  seen: WorkloadObservation<Job, JobPod>,
+  course: JobProgress,
+  books: JobTally,
+): readonly EventText[] {
   const { owner } = seen;
   const { ending, isSettled } = course;
   if (isSettled) return endOf(owner, course);
   const disruptions = disruptionsIn(seen, books);
-  if (ending) return [...disruptions, ...(course.isSaid ? [] : lastWords(seen, ending.reason))];
+  if (ending) return [...disruptions, ...(course.isSaid ? [] : lastErrorEvents(seen, ending.reason))];
   const isWanted = owner.spec.suspend ?? false;
   if (owner.metadata.deletionTimestamp !== undefined || isWanted === isSuspended(owner.status)) return disruptions;
   return [...disruptions, isWanted ? normal('Suspended', 'Job suspended') : normal('Resumed', 'Job resumed')];
 }
 
-function endOf({ spec }: Job, { ending, ends }: Course): readonly Told[] {
+function endOf({ spec }: Job, { ending, ends }: JobProgress): readonly EventText[] {
   if (!ending) return [];
   if (!ending.isSuccess) return [warning(ending.reason, ending.message)];
   const tooMany = warning('TooManySucceededPods', 'Too many succeeded pods running after completion count reached');
@@ -39,7 +43,10 @@ function endOf({ spec }: Job, { ending, ends }: Course): readonly Told[] {
 }
 
 /** Warns when a disruption counts as a failure. Users do not expect a drain to use up the backoff limit. */
-function disruptionsIn({ owner: { spec, status }, pods }: Seen<Job, JobPod>, { uncounted }: Books): readonly Told[] {
+function disruptionsIn(
+  { owner: { spec, status }, pods }: WorkloadObservation<Job, JobPod>,
+  { uncounted }: JobTally,
+): readonly EventText[] {
   if (spec.podFailurePolicy) return [];
   const before = new Set(status?.uncountedTerminatedPods?.failed);
   const fresh = new Set(uncounted.failed.filter((uid) => !before.has(uid)));
@@ -49,7 +56,10 @@ function disruptionsIn({ owner: { spec, status }, pods }: Seen<Job, JobPod>, { u
 }
 
 /** Reports the last container error of an OnFailure Job at its backoff limit, as the pod and its logs are deleted. */
-function lastWords({ owner: { spec }, pods }: Seen<Job, JobPod>, reason: string): readonly Told[] {
+function lastErrorEvents(
+  { owner: { spec }, pods }: WorkloadObservation<Job, JobPod>,
+  reason: string,
+): readonly EventText[] {
   if (reason !== 'BackoffLimitExceeded' || spec.template.spec?.restartPolicy !== 'OnFailure') return [];
   const failing = pods.find(({ lastError }) => lastError !== undefined);
   return failing ? [warning('ContainerFailed', `Pod ${failing.name}: ${failing.lastError}`)] : [];

@@ -15,13 +15,13 @@ import { type Job, keyOf, type ObjectKey } from '../../../../schemas/meta/object
 import { unlessGone } from '../../write-errors.js';
 import { finishOf } from './job-finish.js';
 import { type JobPod, jobPodsView, RELEASE } from './job-pod.js';
-import { isForeign, jobsView } from './job-workload.js';
+import { isExternallyManaged, jobsView } from './job-workload.js';
 
 /** Whether the pod's finalizer is orphaned. `job` is the Job with the name in the pod's controller reference. */
 function isLeftBy(job: Job | undefined, { isTracked, controller }: JobPod): boolean {
   if (!isTracked) return false;
   if (!controller || job?.metadata.uid !== controller.uid) return true;
-  return finishOf(job) !== undefined && !isForeign(job);
+  return finishOf(job) !== undefined && !isExternallyManaged(job);
 }
 
 export class JobOrphansController implements Controller {

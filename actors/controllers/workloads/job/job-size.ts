@@ -3,10 +3,10 @@ import type { Job } from '../../../../schemas/meta/object.js';
 import type { PodDraft } from '../pod-draft.js';
 import { podsToDelete } from '../pod-deletion-rank.js';
 import { isActive, isFinished } from '../../pod-view.js';
-import { type Seen, soonest } from '../workload.js';
+import { type WorkloadObservation, soonest } from '../workload.js';
 import { IndexSet } from './index-set.js';
-import { backOffOverMs, type JobSeen, waitMs } from './job-back-off.js';
-import { type Ends, hasFailed, isIndexed, replacesOnlyFailed } from './job-count.js';
+import { backoffUntilMs, type JobObservation, waitMs } from './job-backoff.js';
+import { type PodOutcomes, hasFailed, isIndexed, replacesOnlyFailed } from './job-count.js';
 import { indexedDraft, jobDraft, type JobPod } from './job-pod.js';
 import { verdictOn } from './job-policies.js';
 
@@ -20,9 +20,10 @@ export interface Sizing {
 }
 
 /** Returns the pods to delete because they are still active after the Job's result is known. */
-export const leftAtEnd = (pods: readonly JobPod[]): readonly JobPod[] => pods.filter(isActive).slice(0, BURST_MAX);
+export const remainingActivePods = (pods: readonly JobPod[]): readonly JobPod[] =>
+  pods.filter(isActive).slice(0, BURST_MAX);
 
-export function sizingOf(seen: JobSeen, ends: Ends, lastFailures: ReadonlyMap<number, JobPod>): Sizing {
+export function sizingOf(seen: JobObservation, ends: PodOutcomes, lastFailures: ReadonlyMap<number, JobPod>): Sizing {
   const { owner, pods, nowMs } = seen;
   const active = pods.filter(isActive);
   const wanted = owner.spec.suspend ? 0 : wantedOf(owner, ends, active.length);
@@ -31,21 +32,25 @@ export function sizingOf(seen: JobSeen, ends: Ends, lastFailures: ReadonlyMap<nu
   const ending = replacesOnlyFailed(owner) ? pods.filter((pod) => pod.terminating && !isFinished(pod)) : [];
   const missing = Math.min(wanted - active.length - ending.length, BURST_MAX);
   if (missing <= 0) return { create: [], remove };
-  const overMs = owner.spec.backoffLimitPerIndex === undefined ? backOffOverMs(seen) : 0;
+  const overMs = owner.spec.backoffLimitPerIndex === undefined ? backoffUntilMs(seen) : 0;
   if (overMs > nowMs) return { create: [], remove, againAtMs: overMs };
   if (isIndexed(owner)) return newIndexes(seen, ends, lastFailures, [...active, ...ending], missing);
   return { create: Array.from({ length: missing }, () => jobDraft(owner)), remove };
 }
 
 /** At most the remaining completions. Without `completions`, no pod is created after the first success. */
-function wantedOf({ spec }: Job, { succeeded }: Ends, active: number): number {
+function wantedOf({ spec }: Job, { succeeded }: PodOutcomes, active: number): number {
   const { parallelism = 1, completions } = spec;
   if (completions === undefined) return succeeded > 0 ? active : parallelism;
   return Math.max(0, Math.min(parallelism, completions - succeeded));
 }
 
 /** Returns the pods to delete, starting with those whose index is duplicate or out of range. */
-function surplusOf({ owner, nowMs }: Seen<Job, JobPod>, active: readonly JobPod[], wanted: number): readonly JobPod[] {
+function surplusOf(
+  { owner, nowMs }: WorkloadObservation<Job, JobPod>,
+  active: readonly JobPod[],
+  wanted: number,
+): readonly JobPod[] {
   const chosen = (among: readonly JobPod[], count: number) => {
     const uids = new Set(podsToDelete(among, [], count, nowMs).map(({ uid }) => uid));
     return among.filter(({ uid }) => uids.has(uid));
@@ -61,8 +66,8 @@ function surplusOf({ owner, nowMs }: Seen<Job, JobPod>, active: readonly JobPod[
 
 /** Creates pods for the lowest free indexes. With per-index limits, an index in back-off does not block others. */
 function newIndexes(
-  { owner, nowMs }: Seen<Job, JobPod>,
-  { completed, failedIndexes }: Ends,
+  { owner, nowMs }: WorkloadObservation<Job, JobPod>,
+  { completed, failedIndexes }: PodOutcomes,
   lastFailures: ReadonlyMap<number, JobPod>,
   taken: readonly JobPod[],
   count: number,
@@ -93,7 +98,10 @@ const indexOverMs = (failed: JobPod): number => failed.endedMs + waitMs(triesOf(
  * With per-index limits, returns the last failed pod of each index that will be retried. That pod holds the only record
  * of the index's failure count.
  */
-export function lastFailuresOf({ owner, pods }: Seen<Job, JobPod>, ends: Ends): ReadonlyMap<number, JobPod> {
+export function lastFailuresOf(
+  { owner, pods }: WorkloadObservation<Job, JobPod>,
+  ends: PodOutcomes,
+): ReadonlyMap<number, JobPod> {
   const last = new Map<number, JobPod>();
   const { completions = 0, backoffLimitPerIndex } = owner.spec;
   if (backoffLimitPerIndex === undefined) return last;

@@ -3,35 +3,39 @@ import { conditionOf, setCondition } from '../../../../schemas/meta/conditions.j
 import type { Job } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
 import { isActive, isFinished } from '../../pod-view.js';
-import { shown } from '../replica-status.js';
-import type { Seen } from '../workload.js';
-import type { Books, Ends } from './job-count.js';
-import type { Ending } from './job-ending.js';
+import { countIfNonZero } from '../replica-status.js';
+import type { WorkloadObservation } from '../workload.js';
+import type { JobTally, PodOutcomes } from './job-count.js';
+import type { JobResult } from './job-result.js';
 import type { JobPod } from './job-pod.js';
 
 type Status = NonNullable<Job['status']>;
 type Conditions = readonly NonNullable<Status['conditions']>[number][];
 
 export interface Outlook {
-  readonly ends: Ends;
-  readonly ending: Ending | undefined;
+  readonly ends: PodOutcomes;
+  readonly ending: JobResult | undefined;
   /** All pods have finished and been counted. */
   readonly isSettled: boolean;
 }
 
-export function jobStatus(seen: Seen<Job, JobPod>, { ends, ending, isSettled }: Outlook, books: Books): Status {
+export function jobStatus(
+  seen: WorkloadObservation<Job, JobPod>,
+  { ends, ending, isSettled }: Outlook,
+  books: JobTally,
+): Status {
   const { owner, pods, nowMs } = seen;
   const active = pods.filter(isActive);
   const now = formatTime(nowMs);
-  const conditions = ending ? withEnd(owner, ending, isSettled, now) : withSuspension(owner, now);
+  const conditions = ending ? withResult(owner, ending, isSettled, now) : withSuspension(owner, now);
   const startTime = startOf(owner, ending !== undefined, now);
   return {
     ...(startTime && { startTime }),
-    ...shown('active', active.length),
+    ...countIfNonZero('active', active.length),
     ready: active.filter(({ ready }) => ready).length,
     terminating: pods.filter((pod) => pod.terminating && !isFinished(pod)).length,
-    ...shown('succeeded', ends.completed?.size ?? books.succeeded),
-    ...shown('failed', books.failed),
+    ...countIfNonZero('succeeded', ends.completed?.size ?? books.succeeded),
+    ...countIfNonZero('failed', books.failed),
     uncountedTerminatedPods: uncountedOf(books),
     ...(ends.completed && ends.completed.size > 0 && { completedIndexes: ends.completed.text }),
     ...(ends.failedIndexes && { failedIndexes: ends.failedIndexes.text }),
@@ -41,7 +45,7 @@ export function jobStatus(seen: Seen<Job, JobPod>, { ends, ending, isSettled }: 
   };
 }
 
-function uncountedOf({ uncounted: { succeeded, failed } }: Books): Status['uncountedTerminatedPods'] {
+function uncountedOf({ uncounted: { succeeded, failed } }: JobTally): Status['uncountedTerminatedPods'] {
   return {
     ...(succeeded.length > 0 && { succeeded: [...succeeded] }),
     ...(failed.length > 0 && { failed: [...failed] }),
@@ -68,7 +72,7 @@ function withSuspension({ spec, status }: Job, now: string): Conditions {
 }
 
 /** Sets the interim condition first, and the terminal condition once all pods are counted. */
-function withEnd({ status }: Job, ending: Ending, isSettled: boolean, now: string): Conditions {
+function withResult({ status }: Job, ending: JobResult, isSettled: boolean, now: string): Conditions {
   const { isSuccess, reason, message } = ending;
   const types = isSuccess ? ['SuccessCriteriaMet', 'Complete'] : ['FailureTarget', 'Failed'];
   let conditions: Conditions = status?.conditions ?? [];

@@ -1,10 +1,10 @@
 /** Jobs: https://kubernetes.io/docs/concepts/workloads/controllers/job/. */
-import { gatheringMs } from '../../gathered-changes.js';
+import { batchingDelayMs } from '../../batching-delay.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import type { Workload } from '../workload.js';
 import { workloadsView } from '../workload-view.js';
-import { type JobSeen, openPast } from './job-back-off.js';
-import { countsEnds } from './job-count.js';
+import { type JobObservation, openOutcomeHistory } from './job-backoff.js';
+import { isCountingOutcomes } from './job-count.js';
 import { decideJob } from './job-decision.js';
 import { finishOf } from './job-finish.js';
 import { type JobPod, jobPodsView, TRACKING } from './job-pod.js';
@@ -15,17 +15,17 @@ export const jobsView = workloadsView<Job>('jobs.batch', 'Job');
 const MANAGER = 'kubernetes.io/job-controller';
 
 /** Whether an external controller manages the Job. */
-export const isForeign = ({ spec }: Job): boolean => (spec.managedBy ?? MANAGER) !== MANAGER;
+export const isExternallyManaged = ({ spec }: Job): boolean => (spec.managedBy ?? MANAGER) !== MANAGER;
 
-export const jobWorkload: Workload<Job, Pick<JobSeen, 'past'>, JobPod> = {
+export const jobWorkload: Workload<Job, Pick<JobObservation, 'past'>, JobPod> = {
   name: 'job-controller',
   owners: jobsView,
   pods: jobPodsView,
-  gatheringMs,
-  countsEnds,
+  gatheringMs: batchingDelayMs,
+  countsEnds: isCountingOutcomes,
   finalizer: TRACKING,
-  isLeftAlone: (job) => isForeign(job) || finishOf(job) !== undefined,
+  isLeftAlone: (job) => isExternallyManaged(job) || finishOf(job) !== undefined,
   isUntouched: ({ status }) => status?.uncountedTerminatedPods === undefined && status?.conditions === undefined,
-  open: openPast,
+  open: openOutcomeHistory,
   decide: decideJob,
 };

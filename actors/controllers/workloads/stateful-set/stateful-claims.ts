@@ -61,7 +61,7 @@ export function missingClaims(
 }
 
 /** Returns the name of a claim that a new pod must not use: it is terminating, or its owner was the previous pod. */
-export function goingClaim(set: StatefulSet, ordinal: number, known: KnownClaims): string | undefined {
+export function findStaleClaim(set: StatefulSet, ordinal: number, known: KnownClaims): string | undefined {
   const isOfPod = ({ kind, name }: OwnerReference) => kind === 'Pod' && name === `${set.metadata.name}-${ordinal}`;
   const going = claimsOf(set, ordinal, known).find(
     ({ deletionTimestamp, ownerReferences }) => deletionTimestamp !== undefined || ownerReferences?.some(isOfPod),

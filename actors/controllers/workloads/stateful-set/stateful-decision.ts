@@ -10,16 +10,16 @@ import {
   type Members,
   membersOf,
   partitionOf,
-  type StatefulSeen,
+  type StatefulObservation,
   type Versions,
   versionsOf,
 } from './stateful-members.js';
-import { revisionOf, type StatefulPod, statefulWords } from './stateful-pod.js';
+import { revisionOf, type StatefulPod, statefulPodEventMessages } from './stateful-pod.js';
 import { statefulStatus } from './stateful-status.js';
-import { alignClaims, awaitEnd, conflictOf, keepPod, makePod, type Work } from './stateful-upkeep.js';
+import { alignClaims, awaitTermination, conflictOf, maintainPod, makePod, type Work } from './stateful-upkeep.js';
 import { type Plan, soonest, type Step } from '../workload.js';
 
-export function decideStateful(seen: StatefulSeen): Plan<StatefulSet> {
+export function decideStateful(seen: StatefulObservation): Plan<StatefulSet> {
   const { owner, pods, nowMs } = seen;
   const versions = versionsOf(seen);
   const status = () => statefulStatus(seen, versions);
@@ -38,7 +38,10 @@ function stepsOf(owner: StatefulSet, { history }: Versions, { tell, write, claim
   return [
     { write: history.writes },
     ...tell.map((told) => ({ tell: told })),
-    { write, ...(first && { failed: (why: string) => statefulWords(owner, 'create', first.name ?? '', why) }) },
+    {
+      write,
+      ...(first && { failed: (why: string) => statefulPodEventMessages(owner, 'create', first.name ?? '', why) }),
+    },
     ...claimed.map((told) => ({ tell: told })),
     { create },
     { remove },
@@ -49,10 +52,10 @@ function stepsOf(owner: StatefulSet, { history }: Versions, { tell, write, claim
 const isOrdered = ({ spec }: StatefulSet) => spec.podManagementPolicy !== 'Parallel';
 
 /** Maintains the desired pods. Returns false if an ordered set has to wait for a pod to become available. */
-function keepWanted({ wanted }: Members, seen: StatefulSeen, versions: Versions, work: Work): boolean {
+function keepWanted({ wanted }: Members, seen: StatefulObservation, versions: Versions, work: Work): boolean {
   const partition = partitionOf(seen.owner);
   for (const { ordinal, position, pod } of wanted) {
-    if (pod) keepPod(pod, ordinal, seen, work);
+    if (pod) maintainPod(pod, ordinal, seen, work);
     else if (work.create.length < BURST_MAX)
       makePod(ordinal, position < partition ? versions.current : versions.update, seen, work);
     if (isServing(pod, seen) || !isOrdered(seen.owner)) continue;
@@ -66,7 +69,7 @@ function keepWanted({ wanted }: Members, seen: StatefulSeen, versions: Versions,
  * Deletes an outdated pod that cannot start, which would otherwise block the revision that fixes it:
  * https://github.com/kubernetes/kubernetes/issues/67250.
  */
-function replaceHopeless(pod: StatefulPod, { owner }: StatefulSeen, { update }: Versions, work: Work): void {
+function replaceHopeless(pod: StatefulPod, { owner }: StatefulObservation, { update }: Versions, work: Work): void {
   const isOld = revisionOf(pod) !== update.name && owner.spec.updateStrategy?.type !== 'OnDelete';
   if (!isOld || !pod.trouble || pod.terminating || work.remove.includes(pod)) return;
   const why = `cannot start (${pod.trouble}) and has an outdated revision: replacing it with the new revision`;
@@ -75,8 +78,8 @@ function replaceHopeless(pod: StatefulPod, { owner }: StatefulSeen, { update }: 
 }
 
 /** Deletes surplus pods, one at a time in an ordered set. Returns false if the set has to wait for them. */
-function shrink({ condemned }: Members, seen: StatefulSeen, work: Work): boolean {
-  for (const { pod } of condemned) if (pod.terminating) awaitEnd(pod, seen.nowMs, work);
+function shrink({ condemned }: Members, seen: StatefulObservation, work: Work): boolean {
+  for (const { pod } of condemned) if (pod.terminating) awaitTermination(pod, seen.nowMs, work);
   const [highest] = condemned;
   if (!highest) return true;
   // An unavailable pod is kept while a lower one is unavailable too, because it may be needed for that one's recovery.
@@ -92,7 +95,7 @@ function shrink({ condemned }: Members, seen: StatefulSeen, work: Work): boolean
 }
 
 /** Updates one pod at a time, from the highest ordinal down to the partition, under any pod management policy. */
-function updateNext({ wanted }: Members, seen: StatefulSeen, { update }: Versions, work: Work): void {
+function updateNext({ wanted }: Members, seen: StatefulObservation, { update }: Versions, work: Work): void {
   const { owner } = seen;
   if (owner.spec.updateStrategy?.type === 'OnDelete') return;
   for (const { pod } of wanted.filter(({ position }) => position >= partitionOf(owner)).toReversed()) {

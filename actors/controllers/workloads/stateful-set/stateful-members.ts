@@ -6,7 +6,7 @@ import { type History, historyOf, statefulSetHistory } from '../revision-history
 import type { OwnedRevisions } from '../revisions.js';
 import type { KnownClaims } from './stateful-claims.js';
 import { ordinalOf, revisionOf, type StatefulPod, type Version } from './stateful-pod.js';
-import type { Seen } from '../workload.js';
+import type { WorkloadObservation } from '../workload.js';
 
 export interface StatefulFacts {
   readonly revisions: OwnedRevisions;
@@ -15,7 +15,7 @@ export interface StatefulFacts {
   readonly overAtMs: ReadonlyMap<string, number>;
 }
 
-export type StatefulSeen = Seen<StatefulSet, StatefulPod> & StatefulFacts;
+export type StatefulObservation = WorkloadObservation<StatefulSet, StatefulPod> & StatefulFacts;
 
 export interface Member {
   readonly ordinal: number;
@@ -39,7 +39,7 @@ export interface Members {
 /** Maximum number of pods created per reconcile, so that a large set's status is updated in between. */
 export const BURST_MAX = 500;
 
-export function membersOf({ owner, pods }: StatefulSeen): Members {
+export function membersOf({ owner, pods }: StatefulObservation): Members {
   const { replicas = 1, ordinals } = owner.spec;
   const start = ordinals?.start ?? 0;
   const byOrdinal = new Map(pods.map((pod) => [ordinalOf(owner, pod.name) ?? -1, pod]));
@@ -58,7 +58,7 @@ export function membersOf({ owner, pods }: StatefulSeen): Members {
 }
 
 /** Whether the pod is running, available and not terminating. */
-export const isServing = (pod: StatefulPod | undefined, { owner, nowMs }: StatefulSeen): boolean =>
+export const isServing = (pod: StatefulPod | undefined, { owner, nowMs }: StatefulObservation): boolean =>
   pod !== undefined && !pod.terminating && isRunning(pod) && isAvailable(pod, owner.spec.minReadySeconds ?? 0, nowMs);
 
 export const isRunning = ({ phase, ready }: StatefulPod): boolean => phase === 'Running' && ready;
@@ -70,7 +70,7 @@ export interface Versions {
   readonly update: Version;
 }
 
-export function versionsOf({ owner, pods, revisions }: StatefulSeen): Versions {
+export function versionsOf({ owner, pods, revisions }: StatefulObservation): Versions {
   const { currentRevision } = owner.status ?? {};
   const names = new Set([currentRevision, ...pods.map(revisionOf)]);
   const isLive = ({ metadata }: { metadata: { name: string } }) => names.has(metadata.name);

@@ -3,7 +3,7 @@ import type { KubeObject, Pod, PodTemplateSpec, StatefulSet } from '../../../../
 import { parseTime } from '../../../../schemas/meta/time.js';
 import type { PodDraft } from '../pod-draft.js';
 import { type PodItem, podsViewOf } from '../../pod-view.js';
-import type { PodWords } from '../pod-words.js';
+import type { PodEventMessages } from '../pod-event-messages.js';
 import { claimNamesOf } from './stateful-claims.js';
 
 export interface StatefulPod extends PodItem {
@@ -31,12 +31,12 @@ const HOPELESS = new Set([
 ]);
 
 export const statefulPodsView = podsViewOf('StatefulSet', (pod) => ({
-  trouble: troubleOf(pod),
+  trouble: startErrorOf(pod),
   goneByMs: parseTime(pod.metadata.deletionTimestamp ?? '') || 0,
   finalizers: pod.metadata.finalizers ?? NO_FINALIZERS,
 }));
 
-function troubleOf({ status }: Pod): string {
+function startErrorOf({ status }: Pod): string {
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const waiting = containers.find(({ state }) => HOPELESS.has(state?.waiting?.reason ?? ''));
   const isHomeless = status?.conditions?.some(
@@ -78,7 +78,7 @@ export function statefulDraft(set: StatefulSet, ordinal: number, { name: revisio
   };
 }
 
-export const statefulWords: PodWords = ({ metadata }, does, pod, error) => {
+export const statefulPodEventMessages: PodEventMessages = ({ metadata }, does, pod, error) => {
   const verb = does === 'create' ? 'Create' : 'Delete';
   const what = `${verb} Pod ${pod} in StatefulSet ${metadata.name}`;
   return error === undefined

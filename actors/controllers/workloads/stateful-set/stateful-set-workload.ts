@@ -3,12 +3,12 @@ import type { ControllerContext } from '../../../../runtime/reconcile/controller
 import type { View } from '../../../../runtime/views/view.js';
 import { keyOfObject, type ObjectKey, type StatefulSet, type OwnershipInfo } from '../../../../schemas/meta/object.js';
 import { objectsView } from '../../object-view.js';
-import { FailureBackOff } from '../failure-back-off.js';
+import { FailureBackoff } from '../failure-backoff.js';
 import { isFinished } from '../../pod-view.js';
 import { revisionsOf, revisionsView } from '../revisions.js';
 import { decideStateful } from './stateful-decision.js';
 import type { StatefulFacts } from './stateful-members.js';
-import { ordinalOf, type StatefulPod, statefulPodsView, statefulWords } from './stateful-pod.js';
+import { ordinalOf, type StatefulPod, statefulPodsView, statefulPodEventMessages } from './stateful-pod.js';
 import type { Gather, Workload } from '../workload.js';
 import { workloadsView } from '../workload-view.js';
 
@@ -21,7 +21,7 @@ export const statefulSetWorkload: Workload<StatefulSet, StatefulFacts, StatefulP
   pods: statefulPodsView,
   isMember: (owner, { name }) => ordinalOf(owner, name) !== undefined,
   isUntouched: ({ status }) => status?.observedGeneration === undefined,
-  words: statefulWords,
+  words: statefulPodEventMessages,
   open: openStateful,
   decide: decideStateful,
 };
@@ -35,7 +35,7 @@ async function openStateful(
     views.of(objectsView('persistentvolumeclaims')),
   ]);
   watchChanges(claims, ({ before, after }) => (before && !after ? claimedBy(owners, before) : []));
-  const backOff = new FailureBackOff(BACK_OFF_MAX_MS);
+  const backOff = new FailureBackoff(BACK_OFF_MAX_MS);
   return async ({ owner, pods, nowMs }, client) => {
     const claimant = { type: owners.type, object: owner, selector: owner.spec.selector };
     const known = await revisionsOf(revisions, claimant, client);

@@ -1,12 +1,15 @@
 /** Computes a StatefulSet's status. Pure. */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import { isAvailable } from '../../pod-view.js';
-import { shown } from '../replica-status.js';
-import { isRunning, type StatefulSeen, type Versions } from './stateful-members.js';
+import { countIfNonZero } from '../replica-status.js';
+import { isRunning, type StatefulObservation, type Versions } from './stateful-members.js';
 import { revisionOf } from './stateful-pod.js';
 
 /** Terminating pods count as replicas, and as ready while they are, but not towards any revision. */
-export function statefulStatus(seen: StatefulSeen, { current, update, history }: Versions): StatefulSet['status'] {
+export function statefulStatus(
+  seen: StatefulObservation,
+  { current, update, history }: Versions,
+): StatefulSet['status'] {
   const { owner, pods, nowMs } = seen;
   const { replicas = 1, minReadySeconds = 0 } = owner.spec;
   const ready = pods.filter(isRunning);
@@ -19,12 +22,12 @@ export function statefulStatus(seen: StatefulSeen, { current, update, history }:
     availableReplicas: available,
     collisionCount: history.collisionCount ?? 0,
     ...(owner.status?.conditions && { conditions: owner.status.conditions }),
-    ...shown('currentReplicas', countOf(currentRevision)),
+    ...countIfNonZero('currentReplicas', countOf(currentRevision)),
     currentRevision,
-    ...shown('observedGeneration', owner.metadata.generation ?? 0),
-    ...shown('readyReplicas', ready.length),
+    ...countIfNonZero('observedGeneration', owner.metadata.generation ?? 0),
+    ...countIfNonZero('readyReplicas', ready.length),
     replicas: pods.length,
     updateRevision: update.name,
-    ...shown('updatedReplicas', updated),
+    ...countIfNonZero('updatedReplicas', updated),
   };
 }

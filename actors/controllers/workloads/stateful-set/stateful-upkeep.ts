@@ -3,17 +3,23 @@ import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodDraft } from '../pod-draft.js';
 import { isFinished } from '../../pod-view.js';
-import type { Told } from '../pod-words.js';
-import { foreignClaim, goingClaim, missingClaims, retentionWrites } from './stateful-claims.js';
-import type { Members, StatefulSeen } from './stateful-members.js';
-import { lostIdentity, statefulDraft, type StatefulPod, statefulWords, type Version } from './stateful-pod.js';
+import type { EventText } from '../pod-event-messages.js';
+import { foreignClaim, findStaleClaim, missingClaims, retentionWrites } from './stateful-claims.js';
+import type { Members, StatefulObservation } from './stateful-members.js';
+import {
+  lostIdentity,
+  statefulDraft,
+  type StatefulPod,
+  statefulPodEventMessages,
+  type Version,
+} from './stateful-pod.js';
 
 /** The actions of one reconcile, applied in field order. */
 export interface Work {
-  readonly tell: Told[];
+  readonly tell: EventText[];
   /** Claims are created before pods, and their owners are updated before any pod is deleted. */
   readonly write: ObjectWrite[];
-  readonly claimed: Told[];
+  readonly claimed: EventText[];
   readonly create: PodDraft[];
   readonly remove: StatefulPod[];
   readonly againAtMs: number[];
@@ -22,13 +28,13 @@ export interface Work {
 /** A pod that is still terminating this long after its grace period is reported as stuck. */
 const STUCK_MS = 60_000;
 
-export function makePod(ordinal: number, version: Version, seen: StatefulSeen, work: Work): void {
+export function makePod(ordinal: number, version: Version, seen: StatefulObservation, work: Work): void {
   const { owner, claims } = seen;
   const draft = statefulDraft(owner, ordinal, version);
   const { name = '' } = draft;
-  const going = goingClaim(owner, ordinal, claims);
+  const going = findStaleClaim(owner, ordinal, claims);
   if (going) {
-    work.tell.push(statefulWords(owner, 'create', name, `pvc ${going} is being deleted`));
+    work.tell.push(statefulPodEventMessages(owner, 'create', name, `pvc ${going} is being deleted`));
     return;
   }
   const missing = missingClaims(owner, ordinal, claims);
@@ -38,16 +44,16 @@ export function makePod(ordinal: number, version: Version, seen: StatefulSeen, w
   work.create.push(draft);
 }
 
-const claimCreated = ({ metadata }: StatefulSet, claim: string, pod: string): Told => ({
+const claimCreated = ({ metadata }: StatefulSet, claim: string, pod: string): EventText => ({
   type: 'Normal',
   reason: 'SuccessfulCreate',
   message: `Create Claim ${claim} Pod ${pod} in StatefulSet ${metadata.name} success`,
 });
 
 /** Maintains an existing desired pod, whether or not it is available. */
-export function keepPod(pod: StatefulPod, ordinal: number, seen: StatefulSeen, work: Work): void {
+export function maintainPod(pod: StatefulPod, ordinal: number, seen: StatefulObservation, work: Work): void {
   const { owner, claims, nowMs, overAtMs } = seen;
-  if (pod.terminating) return awaitEnd(pod, nowMs, work);
+  if (pod.terminating) return awaitTermination(pod, nowMs, work);
   if (isFinished(pod)) {
     const atMs = overAtMs.get(pod.uid) ?? nowMs;
     if (atMs > nowMs) work.againAtMs.push(atMs);
@@ -60,32 +66,36 @@ export function keepPod(pod: StatefulPod, ordinal: number, seen: StatefulSeen, w
 }
 
 /** Waits for a terminating pod, whose name is free only once it is gone. On an unreachable node that may be never. */
-export function awaitEnd(pod: StatefulPod, nowMs: number, { tell, againAtMs }: Work): void {
+export function awaitTermination(pod: StatefulPod, nowMs: number, { tell, againAtMs }: Work): void {
   const stuckAtMs = pod.goneByMs + STUCK_MS;
   if (stuckAtMs > nowMs) againAtMs.push(stuckAtMs);
-  else tell.push({ type: 'Warning', reason: 'PodNotEnding', message: whyNotGone(pod) });
+  else tell.push({ type: 'Warning', reason: 'PodNotEnding', message: describeStuckPod(pod) });
 }
 
-const WAYS_OUT =
+const STUCK_POD_ADVICE =
   'If its containers are no longer running, taint the node with node.kubernetes.io/out-of-service:NoExecute, delete the node, or delete the pod with --force';
 
-function whyNotGone(pod: StatefulPod): string {
+function describeStuckPod(pod: StatefulPod): string {
   const { name, nodeName, finalizers } = pod;
   if (isFinished(pod) && finalizers.length > 0)
     return `Pod ${name} has terminated, but its deletion is blocked by finalizers: ${finalizers.join(', ')}`;
-  return `Pod ${name} is being deleted, but node ${nodeName} has not confirmed that it terminated. ${WAYS_OUT}`;
+  return `Pod ${name} is being deleted, but node ${nodeName} has not confirmed that it terminated. ${STUCK_POD_ADVICE}`;
 }
 
 /**
  * Updates the claims' owners. A surplus pod's claims may be deleted with it, but must be retained if its ordinal is
  * needed again while it terminates.
  */
-export function alignClaims({ wanted, condemned }: Members, { owner, claims }: StatefulSeen, { write }: Work): void {
+export function alignClaims(
+  { wanted, condemned }: Members,
+  { owner, claims }: StatefulObservation,
+  { write }: Work,
+): void {
   for (const { pod, ordinal } of wanted) if (pod) write.push(...retentionWrites(owner, pod, ordinal, true, claims));
   for (const { pod, ordinal } of condemned) write.push(...retentionWrites(owner, pod, ordinal, false, claims));
 }
 
-export function conflictOf({ owner, claims }: StatefulSeen, pod: string, ordinal: number): Told[] {
+export function conflictOf({ owner, claims }: StatefulObservation, pod: string, ordinal: number): EventText[] {
   const claim = foreignClaim(owner, pod, ordinal, claims);
   const why = 'has a conflicting OwnerReference that acts as a managing controller';
   const message = `PersistentVolumeClaim ${claim} ${why}, the retention policy is ignored for this claim`;

@@ -1,4 +1,4 @@
-import { whyMore } from '../../../../gateway/access/rbac/rights-not-held.js';
+import { findEscalation } from '../../../../gateway/access/rbac/missing-permissions.js';
 import { anyAccess, anyRbacObjects, anyRules, anyUsers } from '../../../harness/any-access.js';
 import type { ModelObject, ModelRequest, ModelRule } from '../../../harness/rbac-model.js';
 import { RbacStage } from '../../../harness/rbac-stage.js';
@@ -44,7 +44,8 @@ export const grantedRules: Mechanism<{ readonly held: readonly ModelRule[]; read
   },
   answer({ held, wanted }) {
     return (
-      whyMore({ name: 'jane', groups: ['dev', 'ops'] }, wanted as never, { rules: held as never, errors: [] }) ?? ''
+      findEscalation({ name: 'jane', groups: ['dev', 'ops'] }, wanted as never, { rules: held as never, errors: [] }) ??
+      ''
     );
   },
 };

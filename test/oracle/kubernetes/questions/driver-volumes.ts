@@ -1,12 +1,12 @@
 /** What a storage driver is asked for a pod's volume: handles, places, access modes, mount options, contexts and secrets, and who gives the volume to the pod's group. */
-import { nodeCan } from '../../../../node-agent/volumes/csi/csi-messages.js';
+import { nodeCapabilities } from '../../../../node-agent/volumes/csi/csi-messages.js';
 import { type Mounting, publishRequest, stageRequest } from '../../../../node-agent/volumes/csi/csi-requests.js';
 import {
   type CsiVolume,
-  hasOwnGroup,
+  shouldApplyFsGroup,
   inlineVolume,
   persistentVolume,
-  whyNotOfSort,
+  validateLifecycleMode,
 } from '../../../../node-agent/volumes/csi/csi-volume.js';
 import { MountRecords } from '../../../../node-agent/volumes/csi/mount-records.js';
 import { StagedVolumes } from '../../../../node-agent/volumes/csi/staged-volumes.js';
@@ -88,7 +88,7 @@ function ask(pick: Pick): Question {
     ...(pick(5) > 0 && { driver: driverOf(pick) }),
     metadata: textsOf(pick),
     secrets: { stage: textsOf(pick), publish: textsOf(pick) },
-    can: someOf(pick, Object.values(nodeCan)),
+    can: someOf(pick, Object.values(nodeCapabilities)),
   };
 }
 
@@ -148,16 +148,19 @@ async function answer(question: Question): Promise<string> {
   const volume: CsiVolume = csi ? inlineVolume(pod, { ...rest, csi }) : persistentVolume(persistent!, isReadOnly)!;
   const facts = factsOf(question);
   const answered = { IsRefused: true, IsGrouped: false, Attachment: '', Stage: null, Publish: null };
-  if (whyNotOfSort(volume, facts.driver)) return sortedJson(answered);
+  if (validateLifecycleMode(volume, facts.driver)) return sortedJson(answered);
   const can = new Set(question.can);
   const group = writersOf(pod);
-  const stagingPath = new StagedVolumes('/', '', records).pathOf({ stages: can.has(nodeCan.stage) }, volume);
+  const stagingPath = new StagedVolumes('/', '', records).pathOf({ stages: can.has(nodeCapabilities.stage) }, volume);
   const mounting: Mounting = { volume, facts, can, gid: group?.gid, stagingPath };
   const target = `${records.placeOf(pod.metadata.uid, volume.name)}/mount`;
   const told = await volumeContext(pod, volume, facts, { token });
   return sortedJson({
     IsRefused: false,
-    IsGrouped: group !== undefined && !can.has(nodeCan.setGroup) && hasOwnGroup(volume, facts.driver?.fsGroupPolicy),
+    IsGrouped:
+      group !== undefined &&
+      !can.has(nodeCapabilities.setGroup) &&
+      shouldApplyFsGroup(volume, facts.driver?.fsGroupPolicy),
     Attachment: facts.attachment ? attachmentName(persistent!.spec.csi!, NODE) : '',
     Stage: stagingPath === undefined ? null : heard(stageRequest(mounting)),
     Publish: heard(publishRequest(mounting, target, told)),

@@ -1,9 +1,9 @@
 /** What a machine does when it runs out of something: which pods go, with which words, and which images. */
-import { whyNotUnder } from '../../../../node-agent/node/pressure.js';
+import { findPressureRejection } from '../../../../node-agent/node/pressure.js';
 import { evictionMessage, evictionOrder } from '../../../../node-agent/housekeeping/eviction-order.js';
-import type { PodUse, UsingPod } from '../../../../node-agent/housekeeping/pod-use.js';
-import { whyOverLimit } from '../../../../node-agent/housekeeping/storage-limits.js';
-import { type Observed, shortagesOf, thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
+import type { PodFootprintUsage, UsingPod } from '../../../../node-agent/housekeeping/pod-use.js';
+import { findLimitViolation } from '../../../../node-agent/housekeeping/storage-limits.js';
+import { type Observed, shortagesOf, parseThresholds } from '../../../../node-agent/housekeeping/thresholds.js';
 import { bytesToFree, unusedImages } from '../../../../node-agent/housekeeping/unused-images.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf } from '../mechanism.js';
@@ -110,7 +110,7 @@ const diskOf = (pick: Pick, isShort: boolean): Disk => ({
   inodes: 1_000_000,
 });
 
-const useOf = (stats: PodStats): PodUse => ({
+const useOf = (stats: PodStats): PodFootprintUsage => ({
   memoryBytes: stats.memory.workingSetBytes,
   processes: stats.process_stats.process_count,
   containers: stats.containers.map(({ name, memory, rootfs, logs }) => ({
@@ -158,7 +158,7 @@ export const evictions: Mechanism<Crisis> = {
     };
   },
   answer({ hard, hasImageDisk, summary, pods, newcomer }) {
-    const thresholds = thresholdsIn(
+    const thresholds = parseThresholds(
       Object.entries(hard)
         .map((pair) => pair.join('<'))
         .join(),
@@ -180,7 +180,7 @@ export const evictions: Mechanism<Crisis> = {
       return { pod, use: stats && useOf(stats) };
     });
     const evicted = using.flatMap(({ pod, use }) => {
-      const why = use && whyOverLimit(pod, use, hasImageDisk);
+      const why = use && findLimitViolation(pod, use, hasImageDisk);
       return why ? [`${pod.metadata.name} 1 Failed Evicted ${why}`] : [];
     });
     const [shortage] = shortages;
@@ -194,7 +194,7 @@ export const evictions: Mechanism<Crisis> = {
     }
     const pressures = [...new Set(shortages.map(({ pressure }) => pressure))];
     const told = (['MemoryPressure', 'DiskPressure', 'PIDPressure'] as const).map((one) => pressures.includes(one));
-    const refused = whyNotUnder(pressures, newcomer);
+    const refused = findPressureRejection(pressures, newcomer);
     return [...evicted, told.join(' '), refused ? `false ${refused.reason}` : 'true '].join('\n');
   },
 };

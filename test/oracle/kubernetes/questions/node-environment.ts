@@ -3,7 +3,7 @@ import { ContainerConfigError, environmentOf } from '../../../../node-agent/pod/
 import { fieldOf } from '../../../../node-agent/pod/pod-fields.js';
 import { isCorrected } from '../../../../node-agent/pod/restart-back-off.js';
 import { linkVariables } from '../../../../node-agent/pod/service-variables.js';
-import { variableIn } from '../../../../node-agent/pod/variable-file.js';
+import { readEnvFileVariable } from '../../../../node-agent/pod/env-file.js';
 import type { ServiceItem } from '../../../../schemas/messages/service-feeds.js';
 import type { ConfigMap, Container, Pod, Secret, Service } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf, sortedJson } from '../mechanism.js';
@@ -129,7 +129,7 @@ export const variableFiles: Mechanism<VariableFile> = {
   },
   answer({ text, key }) {
     try {
-      return variableIn(text, key);
+      return readEnvFileVariable(text, key);
     } catch {
       return 'refused';
     }

@@ -1,5 +1,5 @@
 /** What is started, killed and begun anew in a pod's life, whatever happens to it. */
-import { giveUp, type ObservedContainer } from '../../../../node-agent/pod/pod-observation.js';
+import { killForFailedProbe, type ObservedContainer } from '../../../../node-agent/pod/pod-observation.js';
 import { type PodAction, planPod } from '../../../../node-agent/pod/pod-plan.js';
 import { isRestartingAll, roundOf } from '../../../../node-agent/pod/restart-rounds.js';
 import { runtimeLabels } from '../../../../node-agent/pod/runtime-labels.js';
@@ -30,7 +30,7 @@ class Life {
   #hasEnded = false;
   #isToldAnew = false;
   readonly #containers = new Map<string, ObservedContainer>();
-  readonly #doomed = new Map<string, ReturnType<typeof giveUp>>();
+  readonly #doomed = new Map<string, ReturnType<typeof killForFailedProbe>>();
   /** Ids of those whose startup probe has passed. */
   readonly #begun = new Set<string>();
 
@@ -122,8 +122,9 @@ class Life {
     if (current?.state !== 'running' || !this.#isPossible(kind, current)) return false;
     if (kind === 'exit') this.#change(name, { state: 'exited', exitCode: code });
     if (kind === 'started') this.#begun.add(current.id);
-    if (kind === 'dead') this.#doomed.set(name, giveUp(this.#pod, name, current.id, 'Liveness', undefined));
-    if (kind === 'unstarted') this.#doomed.set(name, giveUp(this.#pod, name, current.id, 'Startup', undefined));
+    if (kind === 'dead') this.#doomed.set(name, killForFailedProbe(this.#pod, name, current.id, 'Liveness', undefined));
+    if (kind === 'unstarted')
+      this.#doomed.set(name, killForFailedProbe(this.#pod, name, current.id, 'Startup', undefined));
     if (kind === 'image') this.#correct(name);
     return true;
   }

@@ -1,7 +1,7 @@
 /** What a container gets mounted, where and how. */
 import { posix } from 'node:path';
-import { mountsOf } from '../../../../node-agent/pod/container-mounts.js';
-import type { StartOrder } from '../../../../node-agent/pod/container-starter.js';
+import { buildMounts } from '../../../../node-agent/pod/container-mounts.js';
+import type { StartRequest } from '../../../../node-agent/pod/container-starter.js';
 import { ContainerConfigError } from '../../../../node-agent/pod/environment.js';
 import type { PodServices } from '../../../../node-agent/pod/pod-services.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
@@ -72,9 +72,9 @@ export const containerMounts: Mechanism<Mounting> = {
     };
     const services = { volumes, machine: { hasRecursiveReadOnly: canRecurse } } as unknown as PodServices;
     const volumePaths = new Map(pod.spec.volumes!.map(({ name }) => [name, `/volumes/${name}`]));
-    const order = { pod, container: pod.spec.containers[0], volumePaths, sandbox: { ips } } as unknown as StartOrder;
+    const order = { pod, container: pod.spec.containers[0], volumePaths, sandbox: { ips } } as unknown as StartRequest;
     try {
-      const mounts = await mountsOf(services, order, new Map(env.map(({ name, value }) => [name, value])));
+      const mounts = await buildMounts(services, order, new Map(env.map(({ name, value }) => [name, value])));
       return mounts
         .filter(({ containerPath }) => containerPath !== RESOLVER)
         .map(({ hostPath, containerPath, readOnly, recursiveReadOnly = false, propagation = 'None' }) =>

@@ -2,7 +2,7 @@
 import { conditionsOf } from '../../../../node-agent/pod/pod-conditions.js';
 import { phaseOf } from '../../../../node-agent/pod/pod-phase.js';
 import { cpuQuotaOf, cpuSharesOf } from '../../../../node-agent/cgroups/cgroup-parent.js';
-import { podShareOf } from '../../../../schemas/kinds/pod/pod-share.js';
+import { podCgroupResourcesOf } from '../../../../schemas/kinds/pod/pod-cgroup-resources.js';
 import type { Condition, Container, ContainerStatus, Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf } from '../mechanism.js';
 
@@ -45,7 +45,7 @@ export const podShares: Mechanism<Pod> = {
     return { metadata: { name: 'p' }, spec } as unknown as Pod;
   },
   answer(pod) {
-    const { cpuMillis, cpuMillisMax, memoryBytesMax } = podShareOf(pod);
+    const { cpuMillis, cpuMillisMax, memoryBytesMax } = podCgroupResourcesOf(pod);
     return `${cpuSharesOf(cpuMillis)} ${cpuQuotaOf(cpuMillisMax ?? 0) ?? 0} ${memoryBytesMax ?? 0}`;
   },
 };

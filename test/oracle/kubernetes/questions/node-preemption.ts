@@ -1,13 +1,13 @@
 /** Whom a machine ends for a pod that it can't do without, and whom its kernel ends for want of memory. */
 import { oomScoreOf } from '../../../../node-agent/pod/oom-score.js';
-import { type Lack, podsToPreempt } from '../../../../node-agent/node/preemption.js';
+import { type Shortfall, podsToPreempt } from '../../../../node-agent/node/preemption.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor } from '../mechanism.js';
 
 interface Question {
   readonly newcomer: Pod;
   readonly pods: readonly Pod[];
-  readonly lacks: readonly Lack[];
+  readonly lacks: readonly Shortfall[];
 }
 
 const CRITICAL = 2_000_000_000;

@@ -4,7 +4,7 @@ import { AlreadyExistsError, ConflictError, NotFoundError } from '../../../../sc
 import {
   BUDGETS,
   budgetOf,
-  isFreeOf,
+  isExemptFromBudget,
   needsNoBudget,
   withDisruption,
 } from '../../../../schemas/kinds/policy/disruptions.js';
@@ -17,7 +17,7 @@ import {
   type PodDisruptionBudget,
 } from '../../../../schemas/meta/object.js';
 import { StoredObject } from '../../../../schemas/meta/stored-object.js';
-import { accounted } from '../../../../schemas/kinds/quota/charges.js';
+import { applyAccounting } from '../../../../schemas/kinds/quota/charges.js';
 import type { QuotaAccounting } from '../../../../schemas/messages/quota-accounting.js';
 import type { Written, WriteResult } from '../../../../schemas/messages/resource.js';
 import type { Controller, ControllerContext, Outcome } from '../../../../runtime/reconcile/controller.js';
@@ -250,7 +250,7 @@ export class FakeClient {
   async account(key: ObjectKey, message: QuotaAccounting): Promise<Written> {
     this.#note('account', 'resourcequotas', key);
     const quota = this.#mustHave('resourcequotas', key);
-    const next = accounted(quota, message, new ManualClock().now());
+    const next = applyAccounting(quota, message, new ManualClock().now());
     return next === quota
       ? this.#written('unchanged', quota)
       : this.#written('updated', this.store.put('resourcequotas', next));
@@ -265,7 +265,7 @@ export class FakeClient {
     const pod = this.#mustHave('pods', key, message.preconditions) as Pod;
     const budgets = [...this.store.of(BUDGETS).values()] as PodDisruptionBudget[];
     const budget = needsNoBudget(pod) ? undefined : budgetOf(pod, budgets);
-    if (budget && !isFreeOf(budget, pod)) {
+    if (budget && !isExemptFromBudget(budget, pod)) {
       const status = withDisruption(budget, pod.metadata.name, Date.UTC(2026, 0, 1));
       await this.replace(BUDGETS, { ...budget, status }, { target: 'status' });
     }

@@ -1,6 +1,6 @@
 import { controllers } from '../../../../actors/controllers/registry.js';
 import { schedulerActors } from '../../../../actors/scheduler/definitions.js';
-import { NodeFolders } from '../../../../runtime/reconcile/node-folders.js';
+import { NodeDirectories } from '../../../../runtime/reconcile/node-directories.js';
 import type { Controller } from '../../../../runtime/reconcile/controller.js';
 import { authority } from '../../../harness/certificate-request.js';
 import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.js';
@@ -15,7 +15,7 @@ export async function openControllers(t: { teardown(fn: () => void): void }, mor
   const dependencies = {
     heartbeats: { inTouchSinceMs: 0, lastSeen: () => clock.monotonic(), stillSilent: async () => new Set<string>() },
     namespaceGuards: { close: async () => {}, open: async () => {} },
-    folders: new NodeFolders(bus),
+    folders: new NodeDirectories(bus),
     usage: { of: async () => undefined },
     records: store,
     tokens: { issue: async () => ({ token: 'signed' }) },

@@ -3,7 +3,7 @@ import { controllerShards, controllers } from '../../../../actors/controllers/re
 import { podsView } from '../../../../actors/controllers/pod-view.js';
 import { schedulerActors } from '../../../../actors/scheduler/definitions.js';
 import { type Controller, done } from '../../../../runtime/reconcile/controller.js';
-import { firstRanked, homesOf, podsHome } from '../../../../runtime/shards/ranking.js';
+import { firstRanked, collectHomes, podsHome } from '../../../../runtime/shards/ranking.js';
 import { controllerType, slotOf } from '../../../../runtime/snapshots/slots.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { authority } from '../../../harness/certificate-request.js';
@@ -94,7 +94,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
 };
 
 test('an upgrade moves no shard of a controller, nor the auctioneer and the first bidder, who live with those that look into pods', (t) => {
-  const homes = homesOf(schedulerActors, controllerShards(dependencies));
+  const homes = collectHomes(schedulerActors, controllerShards(dependencies));
   const ownerOf = (type: string, slot: number) => firstRanked(Object.keys(released), type, slot, homes);
   for (const [host, names] of Object.entries(released))
     for (const name of names) t.is(ownerOf(controllerType(name), 0), host, name);

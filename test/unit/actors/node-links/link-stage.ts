@@ -4,9 +4,9 @@ import { Heartbeats } from '../../../../actors/node-links/heartbeats.js';
 import type { TokenIssuer } from '../../../../actors/node-links/token-issuer.js';
 import type { MemoryBus } from '../../../../bus/memory-bus.js';
 import type { ControlPlane } from '../../../../server/control-plane/control-plane.js';
-import type { OpenCare } from '../../../../node-agent/node/late-care.js';
+import type { LoadHousekeeping } from '../../../../node-agent/node/lazy-housekeeping.js';
 import { SimulatedFleet } from '../../../../node-agent/node/simulated-fleet.js';
-import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { type Logger, silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
@@ -32,8 +32,8 @@ export interface LinkStage {
 export interface LinkStageOptions {
   readonly nodes?: readonly string[];
   readonly logger?: Logger;
-  readonly care?: OpenCare;
-  readonly plugIns?: readonly AdmissionPlugIn[];
+  readonly care?: LoadHousekeeping;
+  readonly plugIns?: readonly AdmissionPlugin[];
   readonly tokens?: TokenIssuer;
 }
 

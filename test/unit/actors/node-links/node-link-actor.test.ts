@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
-import { mergedNodeStatus } from '../../../../actors/node-links/node-merge.js';
+import { mergeNodeStatus } from '../../../../actors/node-links/node-merge.js';
 import { nodeAskSubject, nodeDownSubject, nodeUpSubject } from '../../../../bus/subjects.js';
 import type { NodePong, PodReport } from '../../../../schemas/messages/node-link.js';
 import type { Node, Pod, Secret } from '../../../../schemas/meta/object.js';
@@ -80,8 +80,8 @@ test('a machine that takes another’s name has none of the resources that clien
     ({ nodeInfo: { machineID }, capacity, allocatable: capacity }) as unknown as Node['status'];
   const node = { status: status('a', { cpu: '2', 'example.com/dongle': '4' }) } as Node;
   const own = { cpu: '4', 'example.com/gpu': '1' };
-  t.deepEqual(mergedNodeStatus(node, status('a', own))?.allocatable, { ...own, 'example.com/dongle': '4' } as never);
-  t.deepEqual(mergedNodeStatus(node, status('b', own))?.capacity, own as never);
+  t.deepEqual(mergeNodeStatus(node, status('a', own))?.allocatable, { ...own, 'example.com/dongle': '4' } as never);
+  t.deepEqual(mergeNodeStatus(node, status('b', own))?.capacity, own as never);
 });
 
 test('labels and taints that users set on a node survive the next start of its agent', async (t) => {

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { mergedNode } from '../../../../actors/node-links/node-merge.js';
+import { mergeNode } from '../../../../actors/node-links/node-merge.js';
 import { FLAG_LABELS_ANNOTATION } from '../../../../schemas/kinds/core/node-labels.js';
 import type { Node } from '../../../../schemas/meta/object.js';
 
@@ -8,7 +8,7 @@ const aNode = (labels: Record<string, string>, flagKeys?: string) =>
 
 test("a registration removes the labels of an earlier --node-labels, and keeps an administrator's", (t) => {
   const stored = aNode({ disk: 'ssd', zone: 'a', team: 'blue' }, 'disk,zone');
-  t.deepEqual(mergedNode(stored, aNode({ zone: 'b' }, 'zone')), aNode({ zone: 'b', team: 'blue' }, 'zone'));
-  t.deepEqual(mergedNode(stored, aNode({})), aNode({ team: 'blue' }));
-  t.is(mergedNode(stored, aNode({ disk: 'ssd', zone: 'a' }, 'disk,zone')), undefined);
+  t.deepEqual(mergeNode(stored, aNode({ zone: 'b' }, 'zone')), aNode({ zone: 'b', team: 'blue' }, 'zone'));
+  t.deepEqual(mergeNode(stored, aNode({})), aNode({ team: 'blue' }));
+  t.is(mergeNode(stored, aNode({ disk: 'ssd', zone: 'a' }, 'disk,zone')), undefined);
 });

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { newObject } from '../../../../actors/resources/creation.js';
-import { replacedObject } from '../../../../actors/resources/update.js';
+import { applyReplace } from '../../../../actors/resources/update.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { hiddenKinds, storedKinds } from '../../../../schemas/kind-registry.js';
@@ -34,7 +34,7 @@ test('whatever a client may send of a stored kind, it is stored or refused, and 
     const minimal = structuredClone(minimalObjects[kind.type] ?? {});
     const stored = newObject(decoded(kind, minimal, minimal.metadata?.name), kind, rules).object;
     const replaced = (target: 'status' | '') => (object: KubeObject) =>
-      replacedObject({ object, target, preconditions: {} }, stored, kind, rules).object;
+      applyReplace({ object, target, preconditions: {} }, stored, kind, rules).object;
     const property = fc.property(fc.nat(), (seed) => {
       const pick = picksOf(seed);
       for (const act of [

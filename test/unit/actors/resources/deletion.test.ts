@@ -1,6 +1,6 @@
 import test from 'ava';
 import { deletionOf } from '../../../../actors/resources/deletion.js';
-import { isOver } from '../../../../actors/resources/update.js';
+import { completesDeletion } from '../../../../actors/resources/update.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { job } from '../../../../schemas/kinds/batch/job.js';
 import { pod } from '../../../../schemas/kinds/pod/pod.js';
@@ -54,8 +54,8 @@ test('a custom kind that is named Namespace is deleted like any other', (t) => {
   const object = { apiVersion: 'example.com/v1', kind: 'Namespace', metadata, spec: { finalizers: ['own'] } };
   t.is(deletionOf(object, { preconditions: {} }, own, 0).kind, 'now');
   const deleted = { ...object, metadata: { ...metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } };
-  t.true(isOver(deleted, own));
-  t.false(isOver(deleted, namespace));
+  t.true(completesDeletion(deleted, own));
+  t.false(completesDeletion(deleted, namespace));
 });
 
 test('a namespace that is going has the time of that, and no grace period', (t) => {

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { AskingClient } from '../../../../runtime/writes/asking-client.js';
+import type { ActorResourceClient } from '../../../../runtime/writes/actor-resource-client.js';
 import type { Patch, Written } from '../../../../schemas/messages/resource.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { startStage } from '../../../harness/stage.js';
@@ -23,7 +23,7 @@ async function start() {
   return { client, clock, controlPlane };
 }
 
-const change = (client: AskingClient, patchType: Patch['patchType'], patch: unknown, fieldManager: string) =>
+const change = (client: ActorResourceClient, patchType: Patch['patchType'], patch: unknown, fieldManager: string) =>
   client.patch('configmaps', KEY, { patchType, patch, fieldManager, target: '' });
 
 test('an apply creates what is not there, and one that changes nothing makes no revision, however late', async (t) => {

@@ -1,12 +1,12 @@
 import test from 'ava';
-import type { AskingClient } from '../../../../runtime/writes/asking-client.js';
+import type { ActorResourceClient } from '../../../../runtime/writes/actor-resource-client.js';
 import type { WriteTarget } from '../../../../schemas/messages/resource.js';
 import { startStage } from '../../../harness/stage.js';
 
 const type = 'replicationcontrollers';
 const KEY = 'default/web';
 
-const sizeTo = (client: AskingClient, replicas: number, target: WriteTarget = '', more: object = {}) =>
+const sizeTo = (client: ActorResourceClient, replicas: number, target: WriteTarget = '', more: object = {}) =>
   client.patch(type, KEY, { patchType: 'merge', patch: { spec: { replicas } }, target, fieldManager: 'me', ...more });
 
 test('who changes a size that an autoscaler has set is warned, until the autoscaler has given it up', async (t) => {

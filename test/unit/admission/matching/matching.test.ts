@@ -1,8 +1,8 @@
 import test from 'ava';
-import { KnownObjects } from '../../../../runtime/writes/known-objects.js';
-import { isBeyondRules, ruledVersion } from '../../../../admission/matching/ruled-version.js';
-import { isSelected } from '../../../../admission/matching/selected.js';
-import type { AdmissionRequest, Operation } from '../../../../runtime/writes/plug-in.js';
+import { ObjectLookup } from '../../../../runtime/writes/object-lookup.js';
+import { isExemptFromRules, findMatchingVersion } from '../../../../admission/matching/match-rules.js';
+import { matchesSelectors } from '../../../../admission/matching/match-selectors.js';
+import type { AdmissionRequest, Operation } from '../../../../runtime/writes/admission-plugin.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { hiddenKinds, kinds } from '../../../../schemas/kind-registry.js';
 import { startStage } from '../../../harness/stage.js';
@@ -15,7 +15,7 @@ function meant(rule: object, resource: string, operation: Operation = 'CREATE', 
   const definition = catalog.byResource(group, version, plural)!;
   const rules = [{ operations: ['*' as const], apiGroups: ['*'], apiVersions: ['*'], resources: ['*'], ...rule }];
   const write = { definition, operation, subresource };
-  const found = ruledVersion({ rules, matchPolicy }, write, catalog.versionsOf(definition.type), name);
+  const found = findMatchingVersion({ rules, matchPolicy }, write, catalog.versionsOf(definition.type), name);
   return found && `${found.group}/${found.version}`;
 }
 
@@ -53,7 +53,7 @@ test('with the policy Equivalent a rule for another version of the same objects 
 });
 
 test('no rule reaches what configures the rules, nor what clients never see', (t) => {
-  const isBeyond = (type: string) => isBeyondRules(catalog.byType(type)!, catalog.versionsOf(type));
+  const isBeyond = (type: string) => isExemptFromRules(catalog.byType(type)!, catalog.versionsOf(type));
   t.true(isBeyond('validatingwebhookconfigurations.admissionregistration.k8s.io'));
   t.true(isBeyond('nodeports.troupe.dev'));
   t.false(isBeyond('pods'));
@@ -83,8 +83,8 @@ test('objects are selected by the labels of their namespace, and a namespace by 
   t.teardown(() => controlPlane.stop());
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'lab', labels: { stage: 'test' } } };
   await controlPlane.ensure([namespace]);
-  const known = new KnownObjects(controlPlane.caches);
-  const isOfTests = (request: AdmissionRequest) => isSelected(FOR_TESTS, request, known);
+  const known = new ObjectLookup(controlPlane.caches);
+  const isOfTests = (request: AdmissionRequest) => matchesSelectors(FOR_TESTS, request, known);
   t.true(await isOfTests(aRequest('pods', 'lab/a', {})));
   t.false(await isOfTests(aRequest('pods', 'default/a', { stage: 'test' })));
   t.true(await isOfTests(aRequest('nodes', 'a', {})), 'what has no namespace is never held back');
@@ -99,10 +99,10 @@ test('objects are selected by the labels of their namespace, and a namespace by 
 test('an object is selected by the labels that it has or had', async (t) => {
   const { controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
-  const known = new KnownObjects(controlPlane.caches);
+  const known = new ObjectLookup(controlPlane.caches);
   const selectors = { objectSelector: { matchLabels: { app: 'web' } } };
   const before = aRequest('pods', 'default/a', { app: 'web' });
-  const isWeb = (request: AdmissionRequest) => isSelected(selectors, request, known);
+  const isWeb = (request: AdmissionRequest) => matchesSelectors(selectors, request, known);
   t.true(await isWeb(before));
   t.true(await isWeb(aRequest('pods', 'default/a', {}, { oldObject: before.object })));
   t.false(await isWeb(aRequest('pods', 'default/a', {}, { oldObject: aRequest('pods', 'default/a', {}).object })));

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { Admission } from '../../../../runtime/writes/admission.js';
-import { evicted, evictionOf } from '../../../../runtime/writes/eviction.js';
+import { evictPod, evictionOf } from '../../../../runtime/writes/eviction.js';
 import { disruptionBudgets } from '../../../../admission/plugins/disruption-budgets.js';
 import { ConflictError, type StatusError } from '../../../../schemas/errors.js';
 import { pod as definition } from '../../../../schemas/kinds/pod/pod.js';
@@ -72,7 +72,7 @@ const open = (pod: any, ...budgets: any[]) => {
     const asked = { originator, dryRun: message.dryRun, options: message, warnings: [] };
     const request = { ...about, ...asked, object: evictionOf(key, message) };
     try {
-      await evicted(request, lookers, message, { cluster, readPod, send });
+      await evictPod(request, lookers, message, { cluster, readPod, send });
       return { status: 201, body: undefined };
     } catch (error) {
       return { status: (error as StatusError).code, body: error };

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { giveAccount } from '../../../../admission/plugins/service-account.js';
+import { applyServiceAccount } from '../../../../admission/plugins/service-account.js';
 import type { Pod, ServiceAccount } from '../../../../schemas/meta/object.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 
@@ -18,7 +18,7 @@ const using = (name: string) => ({ containers: [{ name: 'c', image: 'i', env: fr
 function refusal(spec: object, as: ServiceAccount, annotations = {}): string | undefined {
   const pod = { metadata: { name: 'web', namespace: 'shop', annotations }, spec: { containers: [], ...spec } };
   try {
-    giveAccount(pod as unknown as Pod, as, 'abcde');
+    applyServiceAccount(pod as unknown as Pod, as, 'abcde');
     return undefined;
   } catch (error) {
     return (error as Error).message.replace('pods "web" is forbidden: ', '');

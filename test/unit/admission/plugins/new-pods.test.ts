@@ -1,6 +1,6 @@
 import test from 'ava';
-import { KnownObjects } from '../../../../runtime/writes/known-objects.js';
-import { priorityPlugIn } from '../../../../admission/plugins/priority.js';
+import { ObjectLookup } from '../../../../runtime/writes/object-lookup.js';
+import { priorityPlugin } from '../../../../admission/plugins/priority.js';
 import { admission as limits } from '../../../../schemas/limits.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 import { FakeCache } from '../../gateway/fakes.js';
@@ -86,7 +86,7 @@ test('a priority class that was made a moment ago counts, though this process ha
     if (cache.size === 0) cache.put({ apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata, value: 7 });
   };
   const caches: any = { loaded: () => cache, of: async () => cache };
-  const plugIn = priorityPlugIn(new KnownObjects(caches));
+  const plugIn = priorityPlugin(new ObjectLookup(caches));
   const object: any = aPod('p', { priorityClassName: 'high' });
   await plugIn.change!({ object, operation: 'CREATE' } as any, 1);
   t.is(object.spec.priority, 7);

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { KnownObjects } from '../../../../runtime/writes/known-objects.js';
-import type { Operation } from '../../../../runtime/writes/plug-in.js';
+import { ObjectLookup } from '../../../../runtime/writes/object-lookup.js';
+import type { Operation } from '../../../../runtime/writes/admission-plugin.js';
 import { nodeRestriction } from '../../../../admission/plugins/node-restriction.js';
 import { kinds } from '../../../../schemas/kind-registry.js';
 import { aCertificateRequest } from '../../../harness/certificate-request.js';
@@ -38,7 +38,7 @@ function start() {
     for (const object of stored[type] ?? []) cache.put(object as never);
     return Object.assign(cache, { fresh: async () => {} });
   };
-  const known = new KnownObjects({ loaded: cacheOf, of: async (type: string) => cacheOf(type) } as never);
+  const known = new ObjectLookup({ loaded: cacheOf, of: async (type: string) => cacheOf(type) } as never);
   return nodeRestriction(known, {
     authorize: ({ verb, resource }) => ({
       allowed: verb === 'request-serviceaccounts-token-audience' && resource === 'granted',

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import { quota as limits } from '../../../../schemas/limits.js';
 import { ApiStage } from '../../../harness/api-stage.js';
@@ -27,7 +27,7 @@ class Quotas {
   static async start(
     t: Parameters<typeof ApiStage.start>[0],
     quotas: readonly object[],
-    plugIns: readonly AdmissionPlugIn[] = [],
+    plugIns: readonly AdmissionPlugin[] = [],
   ): Promise<Quotas> {
     const controllers = ['resourcequota-controller', 'service-account-controller'];
     const api = await ApiStage.start(t, { controllers, plugIns });
@@ -181,7 +181,7 @@ test('updates are charged for what they add; those that take no more are never r
 
 test('what is charged stays charged until its write is seen, or can’t happen any more', async (t) => {
   const ends: (() => void)[] = [];
-  const slow: AdmissionPlugIn = {
+  const slow: AdmissionPlugin = {
     name: 'Slow',
     looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
     reserve: () => ({

@@ -1,7 +1,7 @@
 import test from 'ava';
-import type { AdmissionRequest } from '../../../../runtime/writes/plug-in.js';
+import type { AdmissionRequest } from '../../../../runtime/writes/admission-plugin.js';
 import { ObjectVersions } from '../../../../admission/webhooks/object-versions.js';
-import { customTypeOf } from '../../../../runtime/kinds/custom-type.js';
+import { deriveCustomType } from '../../../../runtime/kinds/custom-type.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { PostJson } from '../../../../runtime/webhooks/post-json.js';
@@ -22,7 +22,7 @@ test('objects of a custom type are converted by its own webhook for a webhook th
   const definition = aDefinition({ type: 'object' });
   const [v1] = definition.spec.versions;
   const clientConfig = { url: 'https://convert.example.com' };
-  const type = customTypeOf({
+  const type = deriveCustomType({
     ...definition,
     spec: {
       ...definition.spec,

@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { AdmissionRequest } from '../../../../runtime/writes/plug-in.js';
-import { changedBy } from '../../../../admission/webhooks/object-change.js';
+import type { AdmissionRequest } from '../../../../runtime/writes/admission-plugin.js';
+import { callMutatingWebhook } from '../../../../admission/webhooks/object-change.js';
 import { WebhookCaller } from '../../../../admission/webhooks/webhook-caller.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
@@ -41,7 +41,7 @@ function open(answer: (review: any) => unknown, more: object = {}) {
   const webhook: any = { ...basics, ...more };
   const invocation = { webhook, version, id: 'company/hook.example.com' };
   const ask = (request = aRequest()) => caller.patchBy(invocation, request, true, 'round_0_index_3');
-  const change = (request: AdmissionRequest) => changedBy(invocation, request, caller, 'round_0_index_3');
+  const change = (request: AdmissionRequest) => callMutatingWebhook(invocation, request, caller, 'round_0_index_3');
   return { ask, change, posted, clock };
 }
 

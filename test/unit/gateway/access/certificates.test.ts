@@ -1,7 +1,7 @@
 import test from 'ava';
 import { X509Certificate } from 'node:crypto';
 import { Certificates, type ServerNames } from '../../../../gateway/access/certificates.js';
-import { isValidAt, validityOf } from '../../../../gateway/access/dated-certificate.js';
+import { isValidAt, validityOf } from '../../../../gateway/access/certificate-lifetime.js';
 import { makeCertificate, subjectOf } from '../../../../gateway/access/certificate.js';
 import { ServiceAccountTokens } from '../../../../gateway/access/service-account-tokens.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';

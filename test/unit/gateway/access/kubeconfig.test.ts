@@ -1,5 +1,5 @@
 import test from 'ava';
-import { kubeconfig, leadsTo } from '../../../../gateway/access/kubeconfig.js';
+import { kubeconfig, kubeconfigMatches } from '../../../../gateway/access/kubeconfig.js';
 
 const facts = {
   server: 'https://127.0.0.1:6443',
@@ -9,13 +9,13 @@ const facts = {
 };
 
 test('a kubeconfig leads where it was written for, also with what people have added', (t) => {
-  t.true(leadsTo(kubeconfig(facts), facts));
-  t.true(leadsTo(kubeconfig(facts).replace('    user:', '    namespace: shop\n    user:'), facts));
+  t.true(kubeconfigMatches(kubeconfig(facts), facts));
+  t.true(kubeconfigMatches(kubeconfig(facts).replace('    user:', '    namespace: shop\n    user:'), facts));
 });
 
 // Base64 has groups of three bytes, so the length decides whether one text is found within the other.
 for (const caPem of ['new', 'new1', 'new12'])
   test(`one that trusts a further authority is outdated, beside one of ${caPem.length} bytes`, (t) => {
     for (const both of [`${caPem}old`, `old${caPem}`])
-      t.false(leadsTo(kubeconfig({ ...facts, caPem: both }), { ...facts, caPem }));
+      t.false(kubeconfigMatches(kubeconfig({ ...facts, caPem: both }), { ...facts, caPem }));
   });

@@ -1,11 +1,11 @@
 import test from 'ava';
-import { ListedTokens } from '../../../../gateway/access/listed-tokens.js';
+import { StaticTokens } from '../../../../gateway/access/static-tokens.js';
 import { WebhookTokens } from '../../../../gateway/access/webhook-tokens.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 test('a file of tokens names their users, with quotes where groups have commas', (t) => {
-  const tokens = new ListedTokens('abc,jane,7,"dev,ops"\n\nxyz,"joe ""j""",\r\n');
+  const tokens = new StaticTokens('abc,jane,7,"dev,ops"\n\nxyz,"joe ""j""",\r\n');
   t.deepEqual(tokens.verify('abc'), { name: 'jane', uid: '7', groups: ['dev', 'ops', 'system:authenticated'] });
   t.deepEqual(tokens.verify('xyz'), { name: 'joe "j"', groups: ['system:authenticated'] });
   t.is(tokens.verify('abd'), undefined);
@@ -15,7 +15,7 @@ test('a file of tokens names their users, with quotes where groups have commas',
     [',jane,1', /^line 1: the token is empty$/],
     ['"abc,jane,1', /^line 1: a quote is missing/],
   ];
-  for (const [text, message] of refused) t.throws(() => new ListedTokens(text), { message });
+  for (const [text, message] of refused) t.throws(() => new StaticTokens(text), { message });
 });
 
 test('another server says whose token it is, and is asked once in a while', async (t) => {

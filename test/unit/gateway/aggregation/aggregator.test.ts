@@ -1,8 +1,8 @@
 import test from 'ava';
-import type { AggregationParts } from '../../../../gateway/aggregation/aggregator.js';
+import type { AggregationDependencies } from '../../../../gateway/aggregation/aggregator.js';
 import type { ProxyCall } from '../../../../gateway/proxy-port.js';
 import { jsonResponse } from '../../../../gateway/respond.js';
-import { type ApiService, remoteApiOf } from '../../../../runtime/aggregation/remote-api.js';
+import { type ApiService, parseRemoteApi } from '../../../../runtime/aggregation/remote-api.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { startStage } from '../../../harness/stage.js';
 import { aGateway } from '../on-stage.js';
@@ -15,7 +15,7 @@ async function aside({ isAvailable = true, answers = {} as Record<string, object
   const spec = { group: 'wardle.example.com', version: 'v1', groupPriorityMinimum: 2_000, versionPriority: 10 };
   const status = { conditions: [{ type: 'Available', status: isAvailable ? 'True' : 'False' }] };
   const service = { namespace: 'n', name: 's' };
-  const api = remoteApiOf({ spec: { ...spec, service }, status } as unknown as ApiService)!;
+  const api = parseRemoteApi({ spec: { ...spec, service }, status } as unknown as ApiService)!;
   const passed: ProxyCall[] = [];
   const parts = {
     apis: { size: 1, all: [api], of: (name: string) => (name === VERSION ? api : undefined), onChange: () => {} },
@@ -33,7 +33,7 @@ async function aside({ isAvailable = true, answers = {} as Record<string, object
         return jsonResponse(200, {});
       },
     },
-  } as unknown as AggregationParts;
+  } as unknown as AggregationDependencies;
   const { controlPlane } = await startStage();
   return { passed, ask: aGateway(controlPlane, { aggregation: parts }) };
 }

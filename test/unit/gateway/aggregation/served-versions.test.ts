@@ -1,7 +1,7 @@
 import test from 'ava';
 import { discoveredResources } from '../../../../gateway/aggregation/discovered-resources.js';
 import { servedVersions } from '../../../../gateway/aggregation/served-versions.js';
-import { type ApiService, remoteApiOf } from '../../../../runtime/aggregation/remote-api.js';
+import { type ApiService, parseRemoteApi } from '../../../../runtime/aggregation/remote-api.js';
 import { userHeaders } from '../../../../runtime/aggregation/remote-user.js';
 
 const own = (apiVersion: string, kind: object) => {
@@ -13,7 +13,7 @@ const remote = (apiVersion: string, [groupPriorityMinimum, versionPriority]: rea
   const [group, version] = apiVersion.split('/');
   const spec = { group, version, groupPriorityMinimum, versionPriority, service: { name: 's', namespace: 'n' } };
   const status = { conditions: [{ type: 'Available', status: isAvailable ? 'True' : 'False' }] };
-  return remoteApiOf({ spec, status } as unknown as ApiService)!;
+  return parseRemoteApi({ spec, status } as unknown as ApiService)!;
 };
 
 const namesOf = (...parameters: Parameters<typeof servedVersions>) =>

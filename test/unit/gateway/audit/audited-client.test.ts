@@ -2,7 +2,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { systemOriginator } from '../../../../server/wiring/system-originator.js';
 import { AuditedClient } from '../../../../gateway/audit/audited-client.js';
-import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import type { Originator } from '../../../../runtime/writes/resource-client.js';
 import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
 import { StatusError } from '../../../../schemas/errors.js';
@@ -11,7 +11,7 @@ import { startStage } from '../../../harness/stage.js';
 const MAPS = '/api/v1/namespaces/default/configmaps';
 const aMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' } });
 
-const judge: AdmissionPlugIn = {
+const judge: AdmissionPlugin = {
   name: 'Judge',
   looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
   check({ key, originator }) {

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type Answer, FairSeats } from '../../../../gateway/fairness/fair-seats.js';
+import { type SeatDecision, FairSeats } from '../../../../gateway/fairness/fair-seats.js';
 import { type LevelLimits, seatLimits } from '../../../../gateway/fairness/seat-limits.js';
 import { WAIT_MS_MAX } from '../../../../gateway/fairness/waiting-queues.js';
 import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-control-objects.js';
@@ -38,7 +38,7 @@ function seatsOf(...levels: readonly LevelLimits[]) {
   return { clock, seats };
 }
 
-type Step = readonly [level: string, flow: string, seats: number, answer: Answer];
+type Step = readonly [level: string, flow: string, seats: number, answer: SeatDecision];
 const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], steps: readonly Step[]])[] = [
   [
     'as many begin as there are seats',

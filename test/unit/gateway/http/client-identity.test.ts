@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { TLSSocket } from 'node:tls';
-import { STRANGER } from '../../../../gateway/access/user.js';
+import { UNIDENTIFIED } from '../../../../gateway/access/user.js';
 import { identityOf } from '../../../../gateway/http/client-identity.js';
 
 const UID = '1.3.6.1.4.1.57683.2';
@@ -20,8 +20,8 @@ test('a certificate names its user, groups and uid', (t) => {
     extra: { 'authentication.kubernetes.io/credential-id': ['X509SHA256=abcd'] },
   });
   t.like(identity({ CN: 'jane' }), { name: 'jane', uid: undefined });
-  t.is(identity({ CN: 'jane', [UID]: ['7', '8'] }), STRANGER, 'nobody has two');
-  t.is(identity({ CN: 'jane', [UID]: '' }), STRANGER);
-  t.is(identity({ CN: 'jane' }, false), STRANGER);
+  t.is(identity({ CN: 'jane', [UID]: ['7', '8'] }), UNIDENTIFIED, 'nobody has two');
+  t.is(identity({ CN: 'jane', [UID]: '' }), UNIDENTIFIED);
+  t.is(identity({ CN: 'jane' }, false), UNIDENTIFIED);
   t.is(identity(undefined, false), undefined, 'none was shown');
 });

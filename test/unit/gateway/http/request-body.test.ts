@@ -1,6 +1,6 @@
 import { PassThrough, type Readable } from 'node:stream';
 import test from 'ava';
-import { isPassedOn, readBody } from '../../../../gateway/http/request-body.js';
+import { isProxied, readBody } from '../../../../gateway/http/request-body.js';
 
 const read = (source: Readable) =>
   new Promise<string>((resolve) =>
@@ -52,7 +52,7 @@ const READ = [
 
 test('only what goes through a proxy is passed on unread, whatever objects are called', (t) => {
   t.deepEqual(
-    [...PASSED_ON, ...READ].filter((target) => isPassedOn({}, target)),
+    [...PASSED_ON, ...READ].filter((target) => isProxied({}, target)),
     PASSED_ON,
   );
 });

@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
-import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { startStage } from '../../../harness/stage.js';
 import { ADMIN } from '../fakes.js';
@@ -13,7 +13,7 @@ const unreached = () => Promise.reject(new Error('it was let through'));
 
 async function refusing(t: ExecutionContext) {
   const seen: unknown[] = [];
-  const plugIn: AdmissionPlugIn = {
+  const plugIn: AdmissionPlugin = {
     name: 'NoConnections',
     looksAt: ({ operation }) => operation === 'CONNECT',
     check({ object }) {

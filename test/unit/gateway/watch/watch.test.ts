@@ -1,5 +1,5 @@
 import test from 'ava';
-import { StoreAwayError } from '../../../../runtime/snapshots/snapshot-store.js';
+import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import type { Watcher } from '../../../../gateway/watch/watcher.js';
 import { WatchHubs } from '../../../../gateway/watch/watch-hubs.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
@@ -115,7 +115,7 @@ test('a watch whose log can not be read just now ends cleanly, to be resumed whe
   const stage = new GatewayStage();
   stage.cache.put(aConfigMap('a'));
   stage.cache.put(aConfigMap('b'));
-  stage.cache.since = () => Promise.reject(new StoreAwayError('readLog: no answer'));
+  stage.cache.since = () => Promise.reject(new StoreUnavailableError('readLog: no answer'));
   const sink = await stage.watch('resourceVersion=2');
   t.deepEqual(sink.summary, []);
   t.is(sink.ending, 'end');

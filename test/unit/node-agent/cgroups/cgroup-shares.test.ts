@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { cpuWeightOf, type PodCgroup, shareOut } from '../../../../node-agent/cgroups/cgroup-shares.js';
+import { cpuWeightOf, type PodCgroup, applyPodCgroups } from '../../../../node-agent/cgroups/cgroup-shares.js';
 
 /** A folder that looks like the kernel's: file → its content, and one of each pod that isn't ours. */
 function aMount(t: ExecutionContext, files: Readonly<Record<string, string>>) {
@@ -36,7 +36,7 @@ test('on cgroup v1 a pod has its weight and its bounds, and its tier weighs as a
     { parent: '/troupe/besteffort/pod2', share: free },
     { parent: '/troupe/burstable/gone', share },
   ];
-  await shareOut(pods, mount);
+  await applyPodCgroups(pods, mount);
   t.deepEqual(now(), {
     'cpu/troupe/burstable/cpu.shares': '768',
     'cpu/troupe/burstable/pod1/cpu.shares': '512',
@@ -59,7 +59,7 @@ test('on cgroup v2 with systemd the same is said in weights, and containers are 
     [`${pod}/memory.max`]: 'max',
     [`${pod}/docker-1.scope/memory.oom.group`]: '0',
   });
-  await shareOut([{ parent: 'troupe-burstable-podu_1.slice', share }], mount);
+  await applyPodCgroups([{ parent: 'troupe-burstable-podu_1.slice', share }], mount);
   t.deepEqual(now(), {
     'cgroup.controllers': 'cpu memory',
     [`${tier}/cpu.weight`]: '59',

@@ -2,7 +2,7 @@ import test from 'ava';
 import {
   formatImageReference,
   parseImageReference,
-  whyNoReference,
+  validateImageReference,
 } from '../../../../node-agent/containers/image-reference.js';
 
 const full = (text: string) => {
@@ -27,8 +27,11 @@ test('what is no reference is none', (t) => {
 });
 
 test('what is wrong with a name is said as Docker says it', (t) => {
-  t.is(whyNoReference('busybox'), undefined);
-  t.is(whyNoReference('bad::x'), 'invalid reference format');
-  t.is(whyNoReference('Bad'), 'invalid reference format: repository name (library/Bad) must be lowercase');
-  t.is(whyNoReference('x.io/Team/app:1'), 'invalid reference format: repository name (Team/app) must be lowercase');
+  t.is(validateImageReference('busybox'), undefined);
+  t.is(validateImageReference('bad::x'), 'invalid reference format');
+  t.is(validateImageReference('Bad'), 'invalid reference format: repository name (library/Bad) must be lowercase');
+  t.is(
+    validateImageReference('x.io/Team/app:1'),
+    'invalid reference format: repository name (Team/app) must be lowercase',
+  );
 });

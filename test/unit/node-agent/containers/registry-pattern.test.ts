@@ -1,5 +1,5 @@
 import test from 'ava';
-import { fitOf } from '../../../../node-agent/containers/registry-pattern.js';
+import { matchRegistryPattern } from '../../../../node-agent/containers/registry-pattern.js';
 
 test('a star stands for text within one label, ports must be the same, and a path is a beginning', (t) => {
   for (const [pattern, image, fit] of [
@@ -16,5 +16,5 @@ test('a star stands for text within one label, ports must be the same, and a pat
     ['example.com/team', 'example.com/other/a', undefined],
     ['https://index.docker.io/v1/', 'busybox', 0],
   ] as const)
-    t.is(fitOf(pattern, image), fit, `${pattern} for ${image}`);
+    t.is(matchRegistryPattern(pattern, image), fit, `${pattern} for ${image}`);
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { choiceOf, type Holding } from '../../../../node-agent/devices/device-book.js';
+import { choiceOf, type DeviceAllocation } from '../../../../node-agent/devices/device-checkpoint.js';
 import { DevicePlugins } from '../../../../node-agent/devices/device-plugins.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { waitFor } from '../../../harness/deadlines.js';
@@ -71,7 +71,7 @@ test('a pod’s containers may have the devices of its init containers, and othe
 });
 
 test('what a container may choose from', (t) => {
-  const held = (pod: string, isPassing: boolean, ...ids: string[]): Holding => ({
+  const held = (pod: string, isPassing: boolean, ...ids: string[]): DeviceAllocation => ({
     pod,
     container: 'x',
     resource: TOY,

@@ -1,5 +1,5 @@
 /** Queries as a resolver sends them. */
-import { recordTypes } from '../../../../node-agent/dns/message-parts.js';
+import { recordTypes } from '../../../../node-agent/dns/message-format.js';
 
 interface QueryOptions {
   readonly id?: number;

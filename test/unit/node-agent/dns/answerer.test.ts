@@ -1,6 +1,6 @@
 import test from 'ava';
 import { answerOf } from '../../../../node-agent/dns/answerer.js';
-import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-parts.js';
+import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-format.js';
 import type { DnsAnswer, DnsRecord } from '../../../../node-agent/dns/records.js';
 import { recordsOf } from './records-of-a-shop.js';
 

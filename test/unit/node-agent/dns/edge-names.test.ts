@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { AgedAnswer } from '../../../../node-agent/dns/answer-cache.js';
 import type { NoAnswer } from '../../../../node-agent/dns/forwarder.js';
-import { HEADER_BYTES, recordPlaces, recordTypes, responseCodes } from '../../../../node-agent/dns/message-parts.js';
+import { HEADER_BYTES, recordOffsets, recordTypes, responseCodes } from '../../../../node-agent/dns/message-format.js';
 import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
 import { readQuery } from '../../../../node-agent/dns/query.js';
 import { Resolver } from '../../../../node-agent/dns/resolver.js';
@@ -43,7 +43,7 @@ async function ask(name: string, type: 'A' | 'AAAA' = 'A'): Promise<string> {
   });
   const query = aQuery(name, type);
   const reply = (await resolver.reply(query, false))!;
-  const addresses = recordPlaces(reply, query.length)!.map(({ dataAt, end }) => reply.subarray(dataAt, end).join('.'));
+  const addresses = recordOffsets(reply, query.length)!.map(({ dataAt, end }) => reply.subarray(dataAt, end).join('.'));
   return `${reply[3]! & 0xf} ${addresses.join(' ')}`.trim();
 }
 

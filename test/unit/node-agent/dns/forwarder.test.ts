@@ -1,6 +1,6 @@
 import test from 'ava';
 import { Forwarder } from '../../../../node-agent/dns/forwarder.js';
-import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-parts.js';
+import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-format.js';
 import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
 import { type DnsQuery, readQuery } from '../../../../node-agent/dns/query.js';
 import { codeOnly } from '../../../../node-agent/dns/reply.js';

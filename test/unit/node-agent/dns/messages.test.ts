@@ -1,6 +1,6 @@
 import test from 'ava';
 import { answerOf } from '../../../../node-agent/dns/answerer.js';
-import { HEADER_BYTES, recordPlaces, recordTypes, responseCodes } from '../../../../node-agent/dns/message-parts.js';
+import { HEADER_BYTES, recordOffsets, recordTypes, responseCodes } from '../../../../node-agent/dns/message-format.js';
 import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
 import { type DnsQuery, readQuery } from '../../../../node-agent/dns/query.js';
 import { codeOnly, fitted, udpLimit } from '../../../../node-agent/dns/reply.js';
@@ -70,7 +70,7 @@ test('an address takes 16 bytes: 29 fit where EDNS is unknown, and who gets fewe
   t.deepEqual(counts(more), { answers: 60, isTruncated: false, additionals: 1 });
   const byTcp = fitted(modern, whole(5_000, modern), 65_535)!;
   t.true(byTcp.length <= 65_535 && counts(byTcp).isTruncated && counts(byTcp).answers > 4_000);
-  t.is(recordPlaces(byTcp, HEADER_BYTES + modern.question.length)!.length, counts(byTcp).answers + 1);
+  t.is(recordOffsets(byTcp, HEADER_BYTES + modern.question.length)!.length, counts(byTcp).answers + 1);
 });
 
 test('what is kept a while lives shorter, and goes to whoever asks the same in other letters', (t) => {
@@ -80,7 +80,7 @@ test('what is kept a while lives shorter, and goes to whoever asks the same in o
   const reply = fitted(second, whole, 512, 3)!;
   t.is(reply.readUInt16BE(0), 2);
   t.is(reply.toString('latin1', 13, 16), 'WEB');
-  t.is(reply.readUInt32BE(recordPlaces(reply, HEADER_BYTES + second.question.length)![0]!.ttlAt), 2);
+  t.is(reply.readUInt32BE(recordOffsets(reply, HEADER_BYTES + second.question.length)![0]!.ttlAt), 2);
 });
 
 test('bad queries get their code, scraps and answers get nothing', (t) => {

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ImageCleaner, type ImageCleanerParts } from '../../../../node-agent/housekeeping/image-cleaner.js';
+import { ImageCleaner, type ImageCleanerDependencies } from '../../../../node-agent/housekeeping/image-cleaner.js';
 import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
@@ -17,6 +17,6 @@ test('the image of a container stays although the agent has not heard of its pod
     removeImage: async (name: string) => void removed.push(name),
   };
   const parts = { runtime, pulled, clock, logger: silentLogger, disk: async () => undefined, pods: () => [] };
-  await new ImageCleaner(parts as unknown as ImageCleanerParts).removeUnused();
+  await new ImageCleaner(parts as unknown as ImageCleanerDependencies).removeUnused();
   t.deepEqual(removed, ['docker.io/library/unused:1']);
 });

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { isKubelets, linksOf, LogLinks, removeDeadLinks } from '../../../../node-agent/housekeeping/log-links.js';
+import { isUsedByKubelet, linksOf, LogLinks, removeDeadLinks } from '../../../../node-agent/housekeeping/log-links.js';
 
 const pod = { namespace: 'default', name: 'web-0', uid: 'u1' };
 
@@ -27,7 +27,7 @@ test("logs are where a kubelet has them, as long as their containers are there, 
   await links.follow([first, second]);
   t.is(readFileSync(join(root, 'pods/default_web-0_u1/app/1.log'), 'utf8'), 'log of bbb');
   t.is(readFileSync(join(root, 'containers/web-0_default_app-aaa.log'), 'utf8'), 'log of aaa');
-  t.false(await isKubelets(root));
+  t.false(await isUsedByKubelet(root));
   writeFileSync(join(root, 'containers/other.log'), '');
   await links.follow([second]);
   t.deepEqual(readdirSync(join(root, 'pods/default_web-0_u1/app')), ['1.log']);
@@ -49,7 +49,7 @@ test('where a kubelet writes files of its own, the place is taken; and no name i
   const { root } = folders(t);
   mkdirSync(join(root, 'pods/default_x_u2/app'), { recursive: true });
   writeFileSync(join(root, 'pods/default_x_u2/app/0.log'), '');
-  t.true(await isKubelets(root));
+  t.true(await isUsedByKubelet(root));
   const long = {
     id: 'a'.repeat(64),
     name: 'c'.repeat(63),

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { FileText } from '../../../../node-agent/housekeeping/kept-text.js';
+import { FileText } from '../../../../node-agent/housekeeping/persisted-text.js';
 import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 

@@ -1,12 +1,12 @@
 import test from 'ava';
-import { shortagesOf, thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
+import { shortagesOf, parseThresholds } from '../../../../node-agent/housekeeping/thresholds.js';
 
 test('the list has the form of a kubelet flag, and 0% watches nothing', (t) => {
-  t.deepEqual(thresholdsIn(' memory.available<1Gi, nodefs.available<10%,nodefs.inodesFree<0%'), [
+  t.deepEqual(parseThresholds(' memory.available<1Gi, nodefs.available<10%,nodefs.inodesFree<0%'), [
     { signal: 'memory.available', least: '1Gi' },
     { signal: 'nodefs.available', least: '10%' },
   ]);
-  t.deepEqual(thresholdsIn(''), []);
+  t.deepEqual(parseThresholds(''), []);
 });
 
 for (const [text, why] of [
@@ -19,11 +19,11 @@ for (const [text, why] of [
   ['nodefs.available<-5%', /./],
 ] as const)
   test(`--eviction-hard ${text} is refused`, (t) => {
-    t.regex(t.throws(() => thresholdsIn(text))!.message, why);
+    t.regex(t.throws(() => parseThresholds(text))!.message, why);
   });
 
 test('memory is relieved before everything else, and what the machine can not tell is no shortage', (t) => {
-  const thresholds = thresholdsIn('nodefs.available<10%,imagefs.available<10%,memory.available<100');
+  const thresholds = parseThresholds('nodefs.available<10%,imagefs.available<10%,memory.available<100');
   const seen = {
     'nodefs.available': { capacity: 1_000, available: 99 },
     'memory.available': { capacity: 1_000, available: 99 },

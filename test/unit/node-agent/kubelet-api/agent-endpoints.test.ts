@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import test from 'ava';
 import { createStreamPair } from '../../../../bus/memory-stream.js';
-import { duplexOf } from '../../../../bus/stream-duplex.js';
+import { toDuplex } from '../../../../bus/stream-duplex.js';
 import { AgentEndpoints } from '../../../../node-agent/kubelet-api/agent-endpoints.js';
 import type { KnownPod } from '../../../../node-agent/kubelet-api/node-sample.js';
 import type { UsageDetails, UsageReader } from '../../../../node-agent/cgroups/usage.js';
@@ -81,7 +81,7 @@ function anAgent() {
     const [near, far] = createStreamPair();
     endpoints.serve(far);
     const response = await new Promise<import('node:http').IncomingMessage>((resolve, reject) => {
-      request({ createConnection: () => duplexOf(near, 1), path: url, headers }, resolve)
+      request({ createConnection: () => toDuplex(near, 1), path: url, headers }, resolve)
         .on('error', reject)
         .end();
     });

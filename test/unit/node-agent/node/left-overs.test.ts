@@ -1,7 +1,12 @@
 /** Containers that nobody wants and that take their time to end: who has to wait for them. */
 import test from 'ava';
 import { sandboxSpec } from '../../../../node-agent/pod/container-spec.js';
-import { foldersOf, holdingText, overlaps, parsedHolding } from '../../../../node-agent/pod/pod-holding.js';
+import {
+  writableStorageOf,
+  serializeFootprint,
+  overlaps,
+  parseFootprint,
+} from '../../../../node-agent/pod/pod-footprint.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 
@@ -64,13 +69,14 @@ for (const [what, waits, name, spec] of cases) {
 test('what a pod has of its machine is read from its sandbox as it was written, and what is no such text says nothing', (t) => {
   const claim = { persistentVolumeClaim: { claimName: 'data' } };
   const pod = { metadata: { namespace: 'shop', name: 'db', uid: 'u' }, spec: mounting(claim) } as unknown as Pod;
-  t.deepEqual(parsedHolding(holdingText(pod)), { amounts: {}, ports: [], folders: ['shop/data'] });
+  t.deepEqual(parseFootprint(serializeFootprint(pod)), { amounts: {}, ports: [], folders: ['shop/data'] });
   for (const text of [undefined, '', '{', '{}', 'null', '{"amounts":{},"ports":1,"folders":[]}'])
-    t.is(parsedHolding(text), undefined, text);
+    t.is(parseFootprint(text), undefined, text);
 });
 
 test('folders are shared where one is the other or lies in it, and sockets are none', (t) => {
-  const folders = (hostPath: object) => foldersOf({ metadata: {}, spec: mounting({ hostPath }) } as unknown as Pod);
+  const folders = (hostPath: object) =>
+    writableStorageOf({ metadata: {}, spec: mounting({ hostPath }) } as unknown as Pod);
   t.deepEqual(folders({ path: '/run/docker.sock', type: 'Socket' }), []);
   t.deepEqual(folders({ path: '/srv//db/', type: 'DirectoryOrCreate' }), ['/srv/db']);
   t.true(overlaps(['/srv/db'], ['/srv']));

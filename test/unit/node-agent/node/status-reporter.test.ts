@@ -1,18 +1,18 @@
 import test from 'ava';
-import type { PodActor } from '../../../../node-agent/pod/pod-actor.js';
+import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
 import { StatusReporter } from '../../../../node-agent/node/status-reporter.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { PodReport, ReportOutcome } from '../../../../schemas/messages/node-link.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
-const aPod = (name: string): PodActor =>
+const aPod = (name: string): PodWorker =>
   ({
     key: `default/${name}`,
     reportable: true,
     pod: { metadata: { namespace: 'default', name, uid: name } },
     status: () => ({ phase: 'Running' }),
     reported: () => undefined,
-  }) as unknown as PodActor;
+  }) as unknown as PodWorker;
 
 /** Batches as they were sent; each waits for its answer. */
 function reporterOf() {

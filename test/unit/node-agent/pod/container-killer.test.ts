@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ContainerKiller, type KillerServices, type KillOrder } from '../../../../node-agent/pod/container-killer.js';
+import { ContainerKiller, type KillerServices, type KillRequest } from '../../../../node-agent/pod/container-killer.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
@@ -16,7 +16,7 @@ async function stopOf(pod: object, graceMs: number, edgeHearsMs: number): Promis
     isCountedOn: (address: string) => address === '10.1.0.1' && clock.monotonic() < edgeHearsMs,
   } as unknown as KillerServices);
   const order = { state: { id: 'c1', name: 'main' }, message: '', deadlineMs: () => graceMs, podIP: '10.1.0.1' };
-  await Promise.all([killer.kill(pod as Pod, order as KillOrder), clock.advance(graceMs)]);
+  await Promise.all([killer.kill(pod as Pod, order as KillRequest), clock.advance(graceMs)]);
   return stops;
 }
 

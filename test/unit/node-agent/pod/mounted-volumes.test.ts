@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Chores } from '../../../../node-agent/pod/chores.js';
+import { PodTasks } from '../../../../node-agent/pod/pod-tasks.js';
 import { MountedVolumes } from '../../../../node-agent/pod/mounted-volumes.js';
 import { PodRecord } from '../../../../node-agent/pod/pod-record.js';
 import type { PodServices } from '../../../../node-agent/pod/pod-services.js';
@@ -16,7 +16,7 @@ function start() {
   const services = { clock, event: () => {}, volumes: { prepare: async () => new Map(), refresh: write } };
   const probes = { started: () => true, ready: () => true };
   const host = { pod: { metadata: { namespace: 'default', name: 'web' }, spec: { containers: [] } }, stopped: false };
-  const chores = new Chores({ clock, poke: () => {}, onFailed: () => {} });
+  const chores = new PodTasks({ clock, poke: () => {}, onFailed: () => {} });
   const volumes = new MountedVolumes(
     services as unknown as PodServices,
     host as never,

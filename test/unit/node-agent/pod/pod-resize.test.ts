@@ -1,7 +1,7 @@
 import test from 'ava';
-import { asItCounts } from '../../../../actors/scheduler/facts/counted-pod.js';
+import { withEffectiveRequests } from '../../../../actors/scheduler/facts/effective-requests.js';
 import { RuntimeError } from '../../../../node-agent/containers/container-runtime.js';
-import { podNeeds } from '../../../../schemas/kinds/pod/pod-needs.js';
+import { podRequests } from '../../../../schemas/kinds/pod/pod-requests.js';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import type { Container, Pod } from '../../../../schemas/meta/object.js';
 import { type LinkStage, startLinkStage } from '../../actors/node-links/link-stage.js';
@@ -103,7 +103,7 @@ test('a resize that finds no room waits until another pod leaves, also across a 
   t.is(condition.message, "Node didn't have enough resource: cpu, requested: 16000, used: 20000, capacity: 32000");
   t.is(condition.status, 'True');
   t.like(first(stage, 'a'), { resources: cpu('4'), allocatedResources: { cpu: '4' } });
-  t.is(podNeeds(asItCounts(stage.pod('a')!).spec)['cpu'], 16_000);
+  t.is(podRequests(withEffectiveRequests(stage.pod('a')!).spec)['cpu'], 16_000);
   await stage.controlPlane.clientFor('test').delete('pods', 'default/b', { gracePeriodSeconds: 0 });
   await stage.until(has(stage, 'a', cpu('16')));
   t.is(held(stage, 'a', 'PodResizePending'), undefined);
@@ -121,7 +121,7 @@ test('a resize beyond the node is infeasible, takes no room, and is forgotten wh
     conditionOf(stage.pod('a')!.status!.conditions, 'PodResizePending')!.message,
     "Node didn't have enough capacity: cpu, requested: 64000, capacity: 32000",
   );
-  t.is(podNeeds(asItCounts(stage.pod('a')!).spec)['cpu'], 4_000);
+  t.is(podRequests(withEffectiveRequests(stage.pod('a')!).spec)['cpu'], 4_000);
   await run(stage, 'b', cpu('28'));
   await resize(stage, 'a', cpu('4'));
   await stage.until(() => held(stage, 'a', 'PodResizePending') === undefined);
@@ -199,7 +199,7 @@ test('what a pod may have as a whole can grow, and its containers without a limi
   await stage.until(() => held(stage, 'a', 'PodResizePending') === 'Deferred');
   await restart(stage);
   t.deepEqual(stage.pod('a')!.status!.resources, whole('8', '2Gi'));
-  t.is(podNeeds(asItCounts(stage.pod('a')!).spec)['cpu'], 16_000);
+  t.is(podRequests(withEffectiveRequests(stage.pod('a')!).spec)['cpu'], 16_000);
   await stage.controlPlane.clientFor('test').delete('pods', 'default/b', { gracePeriodSeconds: 0 });
   await stage.until(() => stage.pod('a')?.status?.resources?.requests?.['cpu'] === '16');
 });

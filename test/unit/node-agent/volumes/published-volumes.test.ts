@@ -3,7 +3,10 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { leaveKubeletFolder, takeKubeletFolder } from '../../../../node-agent/volumes/csi/kubelet-folder.js';
+import {
+  releaseKubeletDirectory,
+  claimKubeletDirectory,
+} from '../../../../node-agent/volumes/csi/kubelet-directory.js';
 import { mountsBelow, unmountBelow } from '../../../../node-agent/volumes/mounts.js';
 import { PublishedVolumes } from '../../../../node-agent/volumes/published-volumes.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -51,7 +54,7 @@ async function aMachine(t: ExecutionContext) {
 asRoot('volumes appear for a backup agent but not for a CSI driver, and their removal deletes no data', async (t) => {
   const { root, aCluster } = await aMachine(t);
   const a = await aCluster('a');
-  await takeKubeletFolder(root, a.dataFolder);
+  await claimKubeletDirectory(root, a.dataFolder);
   await a.addAgent('Bidirectional');
   t.deepEqual(await readdir(join(root, 'pods')), []);
   await a.addAgent();
@@ -63,7 +66,7 @@ asRoot('volumes appear for a backup agent but not for a CSI driver, and their re
 asRoot('a claim whose volume cannot be looked up appears at the next try', async (t) => {
   const { root, aCluster } = await aMachine(t);
   const a = await aCluster('a');
-  await takeKubeletFolder(root, a.dataFolder);
+  await claimKubeletDirectory(root, a.dataFolder);
   a.api.isDown = true;
   await a.addAgent();
   t.deepEqual([await a.published.publish('a'), await a.shown()], [false, undefined]);
@@ -74,14 +77,14 @@ asRoot('a claim whose volume cannot be looked up appears at the next try', async
 asRoot('clusters share the directory, and the last one to be deleted removes it', async (t) => {
   const { base, root, aCluster } = await aMachine(t);
   const [a, b] = [await aCluster('a'), await aCluster('b')];
-  await takeKubeletFolder(root, a.dataFolder);
+  await claimKubeletDirectory(root, a.dataFolder);
   await a.addAgent();
   await b.addAgent();
   await a.published.remove('b');
   t.deepEqual([await a.shown(), await b.shown()], ['a', 'b']);
-  await leaveKubeletFolder(root, a.dataFolder);
+  await releaseKubeletDirectory(root, a.dataFolder);
   t.deepEqual([await a.shown(), await b.shown()], [undefined, 'b']);
-  await leaveKubeletFolder(root, b.dataFolder);
+  await releaseKubeletDirectory(root, b.dataFolder);
   t.deepEqual([existsSync(root), await mountsBelow(base), await a.stored(), await b.stored()], [false, [], 'a', 'b']);
 });
 

@@ -4,7 +4,7 @@ import type { ActorContext } from '../../../../runtime/actor/actor.js';
 import { ActorHost } from '../../../../runtime/host/actor-host.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
-import { StoreAwayError } from '../../../../runtime/snapshots/snapshot-store.js';
+import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { OwnedShards } from '../../../../runtime/shards/owned-shards.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
@@ -43,7 +43,7 @@ test('a resident that can not start because the store is away starts soon after 
   let isAway = true;
   let hasStarted = false;
   const start = async () => {
-    if (isAway) throw new StoreAwayError('no answer');
+    if (isAway) throw new StoreUnavailableError('no answer');
     hasStarted = true;
   };
   await t.throwsAsync(host.serve({ type: 'auctioneer', resident: ['main'], create: () => ({ start }) }));

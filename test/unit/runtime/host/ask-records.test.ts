@@ -1,5 +1,5 @@
 import test from 'ava';
-import { RefusedAsks } from '../../../../runtime/host/ask-records.js';
+import { RejectedAsks } from '../../../../runtime/host/ask-records.js';
 import { ConflictError, NotFoundError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
@@ -7,7 +7,7 @@ const about = { group: '', resource: 'configmaps', name: 'a' };
 
 test('a refusal is kept for five seconds after it was told last, not after it was made', async (t) => {
   const clock = new ManualClock();
-  const refused = new RefusedAsks(clock);
+  const refused = new RejectedAsks(clock);
   const refusal = new NotFoundError(about);
   refused.note('told again', refusal);
   refused.note('told once', new NotFoundError(about));

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { setOwnersGuards } from '../../../../runtime/host/owner-guards.js';
+import { setGuardsIfOwner } from '../../../../runtime/host/owner-guards.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { slotOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
@@ -12,7 +12,7 @@ test('an actor whose shard has moved can write no guard over those of its succes
   const slot = slotOf('bidder', 'pool-1');
   const claim = async (life: string) => formatToken((await store.claim('bidder', [slot], life)).get(slot)!);
   const write = (token: string) =>
-    setOwnersGuards(store, { type: 'bidder', name: 'pool-1', token }, 'pods', new Map([['node/a', token]]));
+    setGuardsIfOwner(store, { type: 'bidder', name: 'pool-1', token }, 'pods', new Map([['node/a', token]]));
   const first = await claim('life-1');
   await write(first);
   const second = await claim('life-2');
@@ -35,11 +35,11 @@ test('an actor that sleeps between its look and its write leaves the guards of i
       const found = await store.owner(type, at);
       if (second !== '') return found;
       second = await claim('life-2');
-      await setOwnersGuards(store, { type: 'bidder', name: 'pool-1', token: second }, 'pods', guards(second));
+      await setGuardsIfOwner(store, { type: 'bidder', name: 'pool-1', token: second }, 'pods', guards(second));
       return found;
     },
   };
-  const write = setOwnersGuards(sleepy, { type: 'bidder', name: 'pool-1', token: first }, 'pods', guards(first));
+  const write = setGuardsIfOwner(sleepy, { type: 'bidder', name: 'pool-1', token: first }, 'pods', guards(first));
   await t.throwsAsync(write, { instanceOf: ServiceUnavailableError });
   t.is(await store.guard('pods', 'node/a'), second);
 });
@@ -58,6 +58,6 @@ test('an actor whose former life wrote its guards last takes them all the same',
       return store.swapGuards(...swap);
     },
   };
-  await setOwnersGuards(late, { type: 'bidder', name: 'pool-1', token }, 'pods', new Map([['node/a', token]]));
+  await setGuardsIfOwner(late, { type: 'bidder', name: 'pool-1', token }, 'pods', new Map([['node/a', token]]));
   t.is(await store.guard('pods', 'node/a'), token);
 });

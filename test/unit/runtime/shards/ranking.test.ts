@@ -1,8 +1,8 @@
 import test from 'ava';
-import { firstRanked, homesOf, podsHome } from '../../../../runtime/shards/ranking.js';
+import { firstRanked, collectHomes, podsHome } from '../../../../runtime/shards/ranking.js';
 import { slotOf, slotsOf } from '../../../../runtime/snapshots/slots.js';
 
-const none = homesOf([], []);
+const none = collectHomes([], []);
 const types = ['pods', 'events', 'nodes', 'configmaps', 'deployments.apps', 'replicasets.apps', 'services', 'secrets'];
 const shards = types.flatMap((type) => Array.from({ length: slotsOf(type) }, (_, slot) => [type, slot] as const));
 const ranks = (hosts: readonly string[]) => shards.map(([type, slot]) => firstRanked(hosts, type, slot, none));
@@ -22,7 +22,7 @@ test('shards are spread: none of three hosts has less than a fifth or more than 
 
 test('shards of one home rank the same host first, whichever it is', (t) => {
   const actors = [{ type: 'auctioneer', homes: { main: podsHome } }];
-  const homes = homesOf(actors, [{ name: 'a-controller', home: podsHome }, { name: 'b-controller' }]);
+  const homes = collectHomes(actors, [{ name: 'a-controller', home: podsHome }, { name: 'b-controller' }]);
   t.deepEqual([...homes.keys()], [`auctioneer#${slotOf('auctioneer', 'main')}`, 'controller-a-controller#0']);
   for (const hosts of [
     ['a', 'b'],

@@ -1,19 +1,19 @@
 import test from 'ava';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { UnknownOutcomeError } from '../../../../runtime/snapshots/snapshot-store.js';
-import { type BatchFate, NO_FAULTS, type StoreFaults } from '../../../../runtime/snapshots/store-faults.js';
+import { type BatchOutcome, NO_FAULTS, type StoreFaults } from '../../../../runtime/snapshots/store-faults.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { commitOne, del, newestRevision, owned, put, revisionOf, TYPE } from '../../../contract/store-entries.js';
 
 /** A store whose next commits meet the given fates; then none. */
-function aStore(...fates: BatchFate[]) {
+function aStore(...fates: BatchOutcome[]) {
   const clock = new ManualClock();
   const faults: StoreFaults = { ...NO_FAULTS, fateOf: () => fates.shift() ?? { kind: 'flushed', afterMs: 0 } };
   const turn = { afterThisTurn: (fn: () => void) => queueMicrotask(fn) };
   return { clock, store: new MemoryStore({ clock, turn, incarnation: 'one', faults }) };
 }
 
-const unknown = (effect: 'none' | 'now' | 'late', effectAfterMs = 0): BatchFate => ({
+const unknown = (effect: 'none' | 'now' | 'late', effectAfterMs = 0): BatchOutcome => ({
   kind: 'unknown',
   effect,
   effectAfterMs,

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { StoreAwayError } from '../../../../runtime/snapshots/snapshot-store.js';
+import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';
 import { ask, feed as limits } from '../../../../schemas/limits.js';
 import { settle } from '../../../harness/manual-clock.js';
@@ -286,7 +286,7 @@ test('a read waits while the store moves to another machine, and is refused wher
   await (await stage.writer()).put('a');
   const reader = await stage.reader();
   const newest = stage.store.newest.bind(stage.store);
-  const away = () => Promise.reject(new StoreAwayError('it has no address now'));
+  const away = () => Promise.reject(new StoreUnavailableError('it has no address now'));
   stage.store.newest = away;
   const answer = reader.get('/api/v1/configmaps').then(({ status }) => status);
   t.is(await Promise.race([answer, stage.clock.advance(2_000).then(() => 'it waits')]), 'it waits');

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { AdmissionPlugIn, AdmissionRequest, WriteKind } from '../../../../runtime/writes/plug-in.js';
+import type { AdmissionPlugin, AdmissionRequest, WriteKind } from '../../../../runtime/writes/admission-plugin.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import {
   ConflictError,
@@ -26,9 +26,9 @@ const patch = (data: object) => ({ patchType: 'merge', patch: { data }, target: 
 const ofMaps = ({ definition }: WriteKind) => definition.type === 'configmaps';
 
 /** What a plug-in saw, by stage. */
-function recorder(more: Partial<AdmissionPlugIn> = {}) {
+function recorder(more: Partial<AdmissionPlugin> = {}) {
   const seen: { stage: string; request: AdmissionRequest }[] = [];
-  const plugIn: AdmissionPlugIn = {
+  const plugIn: AdmissionPlugin = {
     name: 'Recorder',
     looksAt: ofMaps,
     change: (request, round) => void seen.push({ stage: `change ${round}`, request }),
@@ -38,7 +38,7 @@ function recorder(more: Partial<AdmissionPlugIn> = {}) {
   return { seen, plugIn, stages: () => seen.map(({ stage }) => stage) };
 }
 
-async function open(t: { teardown(end: () => void): void }, ...plugIns: AdmissionPlugIn[]) {
+async function open(t: { teardown(end: () => void): void }, ...plugIns: AdmissionPlugin[]) {
   const { container, controlPlane } = await startStage({ plugIns });
   t.teardown(() => controlPlane.stop());
   return {
@@ -65,7 +65,7 @@ test('a patch is seen with what it leads to, in all stages under one id, and bel
 
 test('a plug-in changes what is written; what it adds belongs to nobody; a foreign one sends the write through the first stage again', async (t) => {
   const { plugIn, stages } = recorder();
-  const adding: AdmissionPlugIn = {
+  const adding: AdmissionPlugin = {
     name: 'Adding',
     looksAt: ofMaps,
     isForeign: true,
@@ -159,7 +159,7 @@ test('what was seen in an old state is seen again in the new one, but for a clie
 
 test('what a write takes is taken after the checks, settled by what was written, and given back where nothing was', async (t) => {
   const told: string[] = [];
-  const quota: AdmissionPlugIn = {
+  const quota: AdmissionPlugin = {
     name: 'Quota',
     looksAt: (write) => ofMaps(write) && write.operation === 'CREATE',
     reserve: ({ key: name }) => ({

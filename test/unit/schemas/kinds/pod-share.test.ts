@@ -1,5 +1,5 @@
 import test from 'ava';
-import { podShareOf } from '../../../../schemas/kinds/pod/pod-share.js';
+import { podCgroupResourcesOf } from '../../../../schemas/kinds/pod/pod-cgroup-resources.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 
 const container = (requests: object, limits: object = {}, more: object = {}) => ({
@@ -7,7 +7,7 @@ const container = (requests: object, limits: object = {}, more: object = {}) => 
   ...more,
 });
 const shareOf = (spec: object) => {
-  const { cpuMillis, cpuMillisMax, memoryBytesMax } = podShareOf({ spec } as unknown as Pod);
+  const { cpuMillis, cpuMillisMax, memoryBytesMax } = podCgroupResourcesOf({ spec } as unknown as Pod);
   return [cpuMillis, cpuMillisMax, memoryBytesMax];
 };
 

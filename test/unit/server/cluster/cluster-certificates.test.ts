@@ -7,7 +7,7 @@ import { followCertificates, whenInvalid } from '../../../../server/auth/served-
 import type { ClusterCertificates } from '../../../../gateway/access/certificates.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { StoreAwayError } from '../../../../runtime/snapshots/snapshot-store.js';
+import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { memoryRecords } from '../../../harness/tls-files.js';
 
@@ -17,7 +17,7 @@ const endMs = (pem: string) => Date.parse(new X509Certificate(pem).validTo);
 /** As those of Redis are for a gateway, which has the method all the same. */
 const readOnly = (records: ReturnType<typeof memoryRecords>) => ({
   ...records,
-  putRecord: () => Promise.reject(new StoreAwayError('this process only reads the store')),
+  putRecord: () => Promise.reject(new StoreUnavailableError('this process only reads the store')),
 });
 
 function aCluster() {

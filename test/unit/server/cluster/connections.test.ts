@@ -1,7 +1,7 @@
 import test from 'ava';
 import { retryUntilAvailable } from '../../../../server/cluster/connections.js';
 import {
-  StoreAwayError,
+  StoreUnavailableError,
   StoreUnusableError,
   UnknownOutcomeError,
 } from '../../../../runtime/snapshots/snapshot-store.js';
@@ -11,7 +11,7 @@ test('a start waits for a store that goes away meanwhile, and says so, but not f
   const clock = new ManualClock(0);
   const said: string[] = [];
   const ports = { clock, progress: { say: (text: string) => said.push(text) } } as never;
-  const troubles = [new StoreAwayError('it is away'), new UnknownOutcomeError('no answer'), undefined];
+  const troubles = [new StoreUnavailableError('it is away'), new UnknownOutcomeError('no answer'), undefined];
   const opened = retryUntilAvailable(ports, async () => {
     const trouble = troubles.shift();
     if (trouble) throw trouble;

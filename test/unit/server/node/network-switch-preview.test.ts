@@ -1,14 +1,14 @@
 import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { previewNetworkSwitch } from '../../../../server/node/network-switch-preview.js';
-import { HeardFeeds } from '../../../../node-agent/feeds/heard-feeds.js';
+import { FeedSubscriptions } from '../../../../node-agent/feeds/feed-subscriptions.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 
 /** What a start says when its agent has been told these feeds. */
 async function saidOf(told: Readonly<Record<string, object>>, isMultiNode = false): Promise<readonly string[]> {
   const [clock, said] = [new ManualClock(), new Array<string>()];
-  const feeds = new HeardFeeds({ bus: new MemoryBus(), clock, random: new SeededRandom(1) }, () => {});
+  const feeds = new FeedSubscriptions({ bus: new MemoryBus(), clock, random: new SeededRandom(1) }, () => {});
   const telling = previewNetworkSwitch(feeds, {
     clock,
     isMultiNode,

@@ -1,12 +1,12 @@
 import test from 'ava';
 import { parseSystemReserved, reservedOf } from '../../../../server/node/reserved-resources.js';
 import { allocatableOf } from '../../../../node-agent/node/node-status.js';
-import { thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
+import { parseThresholds } from '../../../../node-agent/housekeeping/thresholds.js';
 
 const Mi = 1024 ** 2;
 
 test('pods get what the machine has without what its thresholds keep free and what was asked for', (t) => {
-  const thresholds = thresholdsIn('memory.available<100Mi,nodefs.available<100Mi,imagefs.available<15%');
+  const thresholds = parseThresholds('memory.available<100Mi,nodefs.available<100Mi,imagefs.available<15%');
   const whole = { memoryBytes: 1_000 * Mi, diskBytes: 1_000 * Mi };
   const reserved = reservedOf(whole, thresholds, parseSystemReserved('cpu=500m, memory=100Mi'));
   const capacity = { cpu: '4', memory: '1000Mi', 'ephemeral-storage': '1000Mi', pods: '110' };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { IMetricSpec } from 'kubernetes-models/autoscaling/v2';
-import { adapterOutcome, type Told } from '../../../../../actors/controllers/autoscaling/adapter-outcome.js';
+import { adapterOutcome, type AdapterResponse } from '../../../../../actors/controllers/autoscaling/adapter-outcome.js';
 import type { MeteredPod } from '../../../../../actors/controllers/autoscaling/metered-pod.js';
 import { aPod, NOW_MS } from './a-pod.js';
 
@@ -95,7 +95,7 @@ for (const { is, metric, told, replicas = told.length, present = replicas, pods,
 
 test('a metric is named, shown and missed in Kubernetes’ words', (t) => {
   const measured = measuredOf([aPod('a')], 1, 1);
-  const outcomeOf = (metric: IMetricSpec, told: Told) => adapterOutcome(metric, measured, told);
+  const outcomeOf = (metric: IMetricSpec, told: AdapterResponse) => adapterOutcome(metric, measured, told);
   const told = [{ name: 'a', milli: 2_500 }];
   const inGo =
     '&LabelSelector{MatchLabels:map[string]string{queue: jobs,},MatchExpressions:[]LabelSelectorRequirement{},}';

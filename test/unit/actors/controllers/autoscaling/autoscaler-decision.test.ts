@@ -1,20 +1,20 @@
 import test from 'ava';
 import {
-  refused,
-  resized,
-  unchanged,
+  withFailedRescale,
+  withSuccessfulRescale,
+  withUnchangedScale,
   withoutTarget,
 } from '../../../../../actors/controllers/autoscaling/able-to-scale.js';
 import {
   type AutoscalerSpec,
-  byMetrics,
+  decideByMetrics,
   type Decision,
   toleranceOf,
-  withoutMetrics,
-  withoutPods,
+  decideWithoutMetrics,
+  decideWithoutPods,
 } from '../../../../../actors/controllers/autoscaling/autoscaler-decision.js';
 import { failure, type MetricOutcome } from '../../../../../actors/controllers/autoscaling/metric-outcome.js';
-import { firstMemory, proposedWithin } from '../../../../../actors/controllers/autoscaling/scaling-memory.js';
+import { initialHistory, proposedWithin } from '../../../../../actors/controllers/autoscaling/scaling-history.js';
 import { NOW_MS } from './a-pod.js';
 
 interface Case {
@@ -138,8 +138,8 @@ const cases: readonly Case[] = [
 ];
 
 function decided(current: number, outcomes: readonly MetricOutcome[], knownSeconds = 1_000): Decision {
-  const memory = firstMemory(current, undefined, NOW_MS - knownSeconds * 1_000);
-  return withoutMetrics(spec, current) ?? byMetrics(spec, current, outcomes, memory, NOW_MS);
+  const memory = initialHistory(current, undefined, NOW_MS - knownSeconds * 1_000);
+  return decideWithoutMetrics(spec, current) ?? decideByMetrics(spec, current, outcomes, memory, NOW_MS);
 }
 
 const reasonsOf = ({ conditions }: Decision) => conditions.map(({ reason }) => reason);
@@ -174,13 +174,18 @@ const ends: readonly (readonly [is: string, decision: Decision, says: string[], 
   ['a target that is missing', withoutTarget(3, 'not found'), ['FailedGetScale'], ['FailedGetScale']],
   [
     'pods that two autoscalers share',
-    unchanged(withoutPods(3, 'AmbiguousSelector', 'two')),
+    withUnchangedScale(decideWithoutPods(3, 'AmbiguousSelector', 'two')),
     ['SucceededGetScale', 'AmbiguousSelector'],
     ['AmbiguousSelector', 'FailedComputeMetricsReplicas'],
   ],
-  ['a size that stays', unchanged(decided(4, [asks('cpu', 4)])), FREE, []],
-  ['a new size that was written', resized(growth), ['SucceededRescale', ...FREE.slice(1)], []],
-  ['a new size that was refused', refused(growth, 'no'), ['FailedUpdateScale', ...FREE.slice(1)], ['FailedRescale']],
+  ['a size that stays', withUnchangedScale(decided(4, [asks('cpu', 4)])), FREE, []],
+  ['a new size that was written', withSuccessfulRescale(growth), ['SucceededRescale', ...FREE.slice(1)], []],
+  [
+    'a new size that was refused',
+    withFailedRescale(growth, 'no'),
+    ['FailedUpdateScale', ...FREE.slice(1)],
+    ['FailedRescale'],
+  ],
 ];
 
 for (const [is, decision, says, warns] of ends) {

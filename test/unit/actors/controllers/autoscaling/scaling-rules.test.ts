@@ -1,6 +1,10 @@
 import test from 'ava';
-import { firstMemory, withChange, withProposal } from '../../../../../actors/controllers/autoscaling/scaling-memory.js';
-import { ruled } from '../../../../../actors/controllers/autoscaling/scaling-rules.js';
+import {
+  initialHistory,
+  withChange,
+  withProposal,
+} from '../../../../../actors/controllers/autoscaling/scaling-history.js';
+import { applyScalingRules } from '../../../../../actors/controllers/autoscaling/scaling-rules.js';
 import { defaultBehavior } from '../../../../../schemas/kinds/autoscaling/hpa-behavior.js';
 import { NOW_MS } from './a-pod.js';
 
@@ -116,21 +120,26 @@ for (const { is, current, proposed, behavior, before = [], changes = [], gives }
   test(`a target ${is}`, (t) => {
     if (behavior) defaultBehavior(behavior);
     const ago = (seconds: number) => NOW_MS - seconds * 1000;
-    let memory: ReturnType<typeof firstMemory> = { proposals: [], changes: [] };
+    let memory: ReturnType<typeof initialHistory> = { proposals: [], changes: [] };
     for (const [seconds, replicas] of before) memory = withProposal(memory, replicas, ago(seconds));
     for (const [seconds, grown] of changes)
       memory =
         grown === undefined
-          ? { ...memory, changes: firstMemory(current, ago(seconds), NOW_MS).changes }
+          ? { ...memory, changes: initialHistory(current, ago(seconds), NOW_MS).changes }
           : withChange(memory, grown, ago(seconds));
-    const { replicas, able, limit } = ruled(behavior, { current, proposed, min: 2, max: 20 }, memory, NOW_MS);
+    const { replicas, able, limit } = applyScalingRules(
+      behavior,
+      { current, proposed, min: 2, max: 20 },
+      memory,
+      NOW_MS,
+    );
     t.deepEqual([replicas, able[0], limit[0]], gives as [number, string, string]);
   });
 }
 
 test('after a restart the size that is found counts as proposed, so that nothing shrinks for five minutes', (t) => {
-  const memory = firstMemory(9, undefined, NOW_MS);
+  const memory = initialHistory(9, undefined, NOW_MS);
   const sizes = { current: 9, proposed: 3, min: 1, max: 20 };
-  t.is(ruled(undefined, sizes, memory, NOW_MS + 299_000).replicas, 9);
-  t.is(ruled(undefined, sizes, memory, NOW_MS + 301_000).replicas, 3);
+  t.is(applyScalingRules(undefined, sizes, memory, NOW_MS + 299_000).replicas, 9);
+  t.is(applyScalingRules(undefined, sizes, memory, NOW_MS + 301_000).replicas, 3);
 });

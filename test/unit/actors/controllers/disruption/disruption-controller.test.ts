@@ -1,6 +1,6 @@
 import test from 'ava';
 import { DisruptionController } from '../../../../../actors/controllers/disruption/disruption-controller.js';
-import { customTypeOf } from '../../../../../runtime/kinds/custom-type.js';
+import { deriveCustomType } from '../../../../../runtime/kinds/custom-type.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
 import { aDefinition, aWidget } from '../../../schemas/custom/a-definition.js';
@@ -122,7 +122,7 @@ test('a pod whose eviction was allowed counts as gone for two minutes, then as h
 
 const WIDGETS = 'widgets.example.com';
 const scale = { specReplicasPath: '.spec.instances', statusReplicasPath: '.status.instances' };
-const widgets = customTypeOf(aDefinition({ type: 'object' }, { subresources: { scale } }));
+const widgets = deriveCustomType(aDefinition({ type: 'object' }, { subresources: { scale } }));
 const aWidgetsPod = (name: string) => {
   const { apiVersion, kind, metadata } = aWidget();
   const owner = { apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true };

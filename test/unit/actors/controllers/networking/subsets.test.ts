@@ -1,9 +1,9 @@
 import test from 'ava';
 import {
-  packed,
-  reachedBy,
+  packSubsets,
+  unpackSubsets,
   type Subset,
-  truncated,
+  truncateSubsets,
 } from '../../../../../actors/controllers/networking/endpoints/subsets.js';
 
 /** `a,b!:1,2`: addresses a and b, which isn't ready, at the ports 1 and 2. */
@@ -32,13 +32,13 @@ for (const [title, before, after] of [
 ] as const) {
   test(`packed: ${title}`, (t) => {
     const subsets = before.split(' ').filter(Boolean).map(subset);
-    t.is(packed(reachedBy(subsets)).map(textOf).join(' '), after);
+    t.is(packSubsets(unpackSubsets(subsets)).map(textOf).join(' '), after);
   });
 }
 
 test('pods that share the address of their node stay two', (t) => {
   const reached = ['x', 'y'].map((uid) => ({ address: { ip: '10.0.0.1', targetRef: { uid } }, ready: true }));
-  t.is(packed([...reached, ...reached])[0]!.addresses!.length, 2);
+  t.is(packSubsets([...reached, ...reached])[0]!.addresses!.length, 2);
 });
 
 for (const [title, before, max, after] of [
@@ -49,7 +49,7 @@ for (const [title, before, max, after] of [
   ['a subset without an address is none', 'a,b:1 c!:2', 2, 'a,b:1'],
 ] as const) {
   test(`truncated: ${title}`, (t) => {
-    const subsets = packed(reachedBy(before.split(' ').map(subset)));
-    t.is(truncated(subsets, max).map(textOf).join(' '), after);
+    const subsets = packSubsets(unpackSubsets(before.split(' ').map(subset)));
+    t.is(truncateSubsets(subsets, max).map(textOf).join(' '), after);
   });
 }

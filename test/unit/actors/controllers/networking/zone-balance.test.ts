@@ -1,5 +1,5 @@
 import test from 'ava';
-import { balance, cpuShares } from '../../../../../actors/controllers/networking/endpoints/zone-balance.js';
+import { balanceZones, cpuShares } from '../../../../../actors/controllers/networking/endpoints/zone-balance.js';
 import { nodesView } from '../../../../../actors/controllers/node-view.js';
 import { aService } from './reachable-pods.js';
 
@@ -29,7 +29,7 @@ const endpointsOf = (zones: string, hints = '') =>
 
 function served(nodes: string, zones: string, before: readonly any[] = [], asked = service()): string {
   const group = { addressType: 'IPv4', ports: [], endpoints: endpointsOf(zones) } as const;
-  const { groups, news } = balance(asked, [group], before, () => sharesOf(nodes));
+  const { groups, news } = balanceZones(asked, [group], before, () => sharesOf(nodes));
   const hints = groups[0]!.endpoints.map(({ hints }) => hints?.forZones?.[0]?.name ?? '.').join('');
   return news ? `${hints} ${news.reason}: ${news.message}` : hints;
 }

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { NodeLifecycleController } from '../../../../../actors/controllers/nodes/node-lifecycle-controller.js';
-import { Silence } from '../../../../../actors/controllers/nodes/silence.js';
+import { SilentNodes } from '../../../../../actors/controllers/nodes/silent-nodes.js';
 import { TaintEvictionController } from '../../../../../actors/controllers/nodes/taint-eviction-controller.js';
 import { Stage } from '../fakes.js';
 
@@ -39,7 +39,7 @@ const watchOver = async (...names: string[]) => {
   let controller!: NodeLifecycleController;
   /** Also in place of the one that is there: on another host, which knows nothing yet. */
   const begin = async () => {
-    controller = new NodeLifecycleController(heartbeats, new Silence());
+    controller = new NodeLifecycleController(heartbeats, new SilentNodes());
     heartbeats.inTouchSinceMs = stage.clock.monotonic();
     await stage.start(controller);
     await stage.run(controller);
@@ -148,7 +148,7 @@ test('a cordoned node and one that is not ready carry their taints beside those 
 
 const leaving = test.macro(async (t, timeAdded?: string) => {
   const stage = new Stage();
-  const silence = new Silence();
+  const silence = new SilentNodes();
   const controller = new TaintEvictionController(silence);
   const tolerating = (tolerationSeconds?: number) => ({
     tolerations: [{ key: 'k', operator: 'Exists', effect: 'NoExecute', tolerationSeconds }],

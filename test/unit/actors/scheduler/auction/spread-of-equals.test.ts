@@ -1,5 +1,5 @@
 import test from 'ava';
-import { place } from '../../../../../actors/scheduler/bidding/place.js';
+import { findOffers } from '../../../../../actors/scheduler/bidding/find-offers.js';
 import { digestOf } from '../../../../../actors/scheduler/bidding/digest.js';
 import { Ledger } from '../../../../../actors/scheduler/bidding/ledger.js';
 import { choosePools } from '../../../../../actors/scheduler/auction/choose-pools.js';
@@ -35,7 +35,7 @@ function spreadOver(nodesMax: number, seed: number, perCall = 1024): number[] {
     const count = Math.min(left, perCall, others.length > 0 ? nodes : left);
     const bids = first.map((pool) => {
       pool.digest = digestOf(ledgers.get(pool)!);
-      return place(ledgers.get(pool)!, { request, count, profile: compiledDefault }, random as never).offers;
+      return findOffers(ledgers.get(pool)!, { request, count, profile: compiledDefault }, random as never).offers;
     });
     const wins = mergeOffers(bids, count, () => random.next());
     for (const { bidder, node } of wins) {

@@ -1,11 +1,11 @@
 import test from 'ava';
 import { parse } from 'yaml';
-import { schedulerConfiguration } from '../../../../../actors/scheduler/profiles/scheduler-configuration.js';
+import { parseSchedulerConfiguration } from '../../../../../actors/scheduler/profiles/scheduler-configuration.js';
 import { SeededRandom } from '../../../../../server/process/seeded-random.js';
 import { aNode, aPod, Hall } from '../auction/hall.js';
 
 const configured = (profiles: string) =>
-  schedulerConfiguration(
+  parseSchedulerConfiguration(
     parse(`{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [${profiles}]}`),
   );
 

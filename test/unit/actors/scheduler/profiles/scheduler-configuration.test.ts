@@ -2,16 +2,16 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { defaultConfiguration, defaultProfile } from '../../../../../actors/scheduler/profiles/default-profile.js';
 import {
-  schedulerConfiguration,
+  parseSchedulerConfiguration,
   SchedulerConfigurationError,
 } from '../../../../../actors/scheduler/profiles/scheduler-configuration.js';
 
 const HEAD = 'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n';
-const read = (yaml: string) => schedulerConfiguration(parse(HEAD + yaml));
+const read = (yaml: string) => parseSchedulerConfiguration(parse(HEAD + yaml));
 const only = (yaml: string) => [...read(yaml).profiles.values()][0]!;
 const problems = (yaml: string, head = HEAD): readonly string[] => {
   try {
-    schedulerConfiguration(parse(head + yaml));
+    parseSchedulerConfiguration(parse(head + yaml));
     return [];
   } catch (error) {
     if (error instanceof SchedulerConfigurationError) return error.problems;

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { AccessAttributes, Authorizer } from '../../../../../gateway/access/authorizer.js';
-import { impersonated } from '../../../../../gateway/access/impersonation/impersonator.js';
+import { authorizeImpersonation } from '../../../../../gateway/access/impersonation/impersonator.js';
 import type { User } from '../../../../../gateway/access/user.js';
 
 /** `impersonate:user-info authentication.k8s.io users bob`. */
@@ -34,7 +34,11 @@ async function as(wanted: Partial<User>, rights: readonly string[], requestor: U
   const pods = { verb: 'list', group: '', version: 'v1', resource: 'pods', subresource: undefined, namespace: 'shop' };
   const request = { ...pods, name: undefined, user: requestor };
   try {
-    const { user, constraint } = await impersonated({ name: 'bob', groups: [], ...wanted }, request, authorizer);
+    const { user, constraint } = await authorizeImpersonation(
+      { name: 'bob', groups: [], ...wanted },
+      request,
+      authorizer,
+    );
     return { as: [user.name, ...user.groups].join(' '), by: constraint, asked };
   } catch (error) {
     return { why: (error as Error).message, asked };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { AccessAttributes } from '../../../../../gateway/access/authorizer.js';
-import { LateNodes } from '../../../../../gateway/access/node/late-nodes.js';
+import { LazyNodeAuthorizer } from '../../../../../gateway/access/node/lazy-node-authorizer.js';
 import { LiveViews } from '../../../../../runtime/views/live-views.js';
 import { FakeCache } from '../../fakes.js';
 
@@ -79,7 +79,7 @@ function start() {
     }
     return cache;
   };
-  const authorizer = new LateNodes();
+  const authorizer = new LazyNodeAuthorizer();
   authorizer.follow(new LiveViews({ of, loaded: () => undefined, converted: of as never }));
   return { authorizer, loaded };
 }

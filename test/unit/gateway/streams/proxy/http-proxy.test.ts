@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import test from 'ava';
 import { MemoryBus } from '../../../../../bus/memory-bus.js';
-import { duplexOf } from '../../../../../bus/stream-duplex.js';
+import { toDuplex } from '../../../../../bus/stream-duplex.js';
 import { nodeStreamSubject } from '../../../../../bus/subjects.js';
 import type { ApiRequest } from '../../../../../gateway/api-request.js';
 import type { ProxyCall } from '../../../../../gateway/proxy-port.js';
@@ -19,7 +19,7 @@ const target = { node: 'n1', open, isTls: false, host: '10.1.2.3:8080' };
 function proxyTo(answer: (request: IncomingMessage, response: ServerResponse) => void): HttpProxy {
   const bus = new MemoryBus();
   const server = createServer(answer);
-  bus.serveStreams(nodeStreamSubject('n1'), (_open, stream) => server.emit('connection', duplexOf(stream, 1)));
+  bus.serveStreams(nodeStreamSubject('n1'), (_open, stream) => server.emit('connection', toDuplex(stream, 1)));
   return new HttpProxy(bus);
 }
 

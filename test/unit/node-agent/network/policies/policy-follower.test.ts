@@ -1,5 +1,5 @@
 import test from 'ava';
-import { HeardFeed } from '../../../../../node-agent/feeds/heard-feed.js';
+import { SubscribedFeed } from '../../../../../node-agent/feeds/subscribed-feed.js';
 import { PolicyFollower } from '../../../../../node-agent/network/policies/policy-follower.js';
 import type {
   LoadedCheckpoint,
@@ -21,7 +21,7 @@ interface FollowerOptions {
 }
 
 function startFollower({ checkpoint = 'missing', hasRules = false, isAdopting = false }: FollowerOptions = {}) {
-  const heard = new HeardFeed<PolicyItem>(policyFeed);
+  const heard = new SubscribedFeed<PolicyItem>(policyFeed);
   const clock = new ManualClock();
   const told: string[] = [];
   let answer: () => void = () => {};

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { HeardFeed } from '../../../../../node-agent/feeds/heard-feed.js';
+import { SubscribedFeed } from '../../../../../node-agent/feeds/subscribed-feed.js';
 import { HealthChecks } from '../../../../../node-agent/network/services/health-checks.js';
 import { MachinePorts } from '../../../../../node-agent/network/services/machine-ports.js';
 import { ServiceFollower } from '../../../../../node-agent/network/services/service-follower.js';
@@ -30,9 +30,9 @@ const endsOf = (service: string, ...addresses: string[]): EndpointSliceItem => (
 
 function startFollower() {
   const [services, ends, zones] = [
-    new HeardFeed(serviceFeed),
-    new HeardFeed(endpointSliceFeed),
-    new HeardFeed(zoneFeed),
+    new SubscribedFeed(serviceFeed),
+    new SubscribedFeed(endpointSliceFeed),
+    new SubscribedFeed(zoneFeed),
   ];
   const told: string[] = [];
   const fronts = new Map<string, readonly string[]>();
@@ -67,9 +67,9 @@ function startFollower() {
     },
     end() {},
   };
-  const heard = [services, ends, zones] as readonly HeardFeed<unknown>[];
+  const heard = [services, ends, zones] as readonly SubscribedFeed<unknown>[];
   const feeds = {
-    hear: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed.name === feed.name) as HeardFeed<Item>,
+    hear: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed.name === feed.name) as SubscribedFeed<Item>,
   };
   const udp: string[] = [];
   const flows = {
@@ -88,7 +88,7 @@ function startFollower() {
   const checks = new HealthChecks({ place: { ...place, addresses: ['127.0.0.1'] }, logger: silentLogger });
   const follow = () => new ServiceFollower({ feeds, rules, place, ports, checks, flows, clock, logger: silentLogger });
   const follower = follow();
-  const snapshot = <Item>(feed: HeardFeed<Item>, items: FeedSnapshot<Item>['items']) =>
+  const snapshot = <Item>(feed: SubscribedFeed<Item>, items: FeedSnapshot<Item>['items']) =>
     feed.hear({
       kind: 'snapshot',
       feed: feed.feed.name,
@@ -100,7 +100,7 @@ function startFollower() {
     });
   let position = 1;
   const change = <Item>(
-    feed: HeardFeed<Item>,
+    feed: SubscribedFeed<Item>,
     changed: readonly (readonly [string, Item])[],
     gone: readonly string[] = [],
   ) => feed.hear({ kind: 'difference', after: feed.position, position: String(++position), changed, gone });

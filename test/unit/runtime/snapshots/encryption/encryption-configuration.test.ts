@@ -1,5 +1,5 @@
 import test from 'ava';
-import { encryptionConfiguration } from '../../../../../runtime/snapshots/encryption/encryption-configuration.js';
+import { parseEncryptionConfiguration } from '../../../../../runtime/snapshots/encryption/encryption-configuration.js';
 import { ConfigurationError } from '../../../../../runtime/snapshots/encryption/field-errors.js';
 
 const secret = Buffer.alloc(32, 1).toString('base64');
@@ -13,7 +13,10 @@ const file = (resources: unknown[], providers: unknown[] = [right]) => ({
 
 test("Kubernetes' own file is read, also in its old spelling", (t) => {
   for (const spelling of [{}, { apiVersion: 'v1', kind: 'EncryptionConfig' }]) {
-    const rules = encryptionConfiguration({ ...file(['secrets', '*.apps'], [right, { identity: {} }]), ...spelling });
+    const rules = parseEncryptionConfiguration({
+      ...file(['secrets', '*.apps'], [right, { identity: {} }]),
+      ...spelling,
+    });
     t.deepEqual(rules, [
       {
         resources: ['secrets', '*.apps'],
@@ -53,7 +56,7 @@ const refused: [what: string, document: unknown, problem: RegExp][] = [
 
 for (const [what, document, problem] of refused) {
   test(`a file with ${what} is refused with the field's path, and without the secret`, (t) => {
-    const error = t.throws(() => encryptionConfiguration(document), { instanceOf: ConfigurationError });
+    const error = t.throws(() => parseEncryptionConfiguration(document), { instanceOf: ConfigurationError });
     t.true(
       error.problems.some((line) => problem.test(line)),
       error.message,

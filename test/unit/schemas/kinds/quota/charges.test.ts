@@ -1,5 +1,5 @@
 import test from 'ava';
-import { accounted, chargesOf } from '../../../../../schemas/kinds/quota/charges.js';
+import { applyAccounting, chargesOf } from '../../../../../schemas/kinds/quota/charges.js';
 import { quota as limits } from '../../../../../schemas/limits.js';
 
 const aQuota = (hard: Record<string, string>, used: Record<string, string>, annotations?: Record<string, string>) => ({
@@ -27,46 +27,46 @@ const none = { pods: '0', 'requests.memory': '0' };
 test('charges are taken one after another; what is too much leaves the room to those after it', (t) => {
   const quota = aQuota(hard, none, { own: '1' });
   const charges = [charge('a', '3Gi'), charge('b', '2Gi'), charge('c', '1Gi'), charge('a', '3Gi')];
-  const next = accounted(quota, { charges }, 7);
+  const next = applyAccounting(quota, { charges }, 7);
   t.deepEqual(next.status?.used, { pods: '2', 'requests.memory': '4Gi' });
   t.deepEqual([...chargesOf(next).keys()], ['a', 'c']);
-  t.is(accounted(next, { charges: [charge('d', '1')] }, 8), next, 'nothing changes where all are refused');
+  t.is(applyAccounting(next, { charges: [charge('d', '1')] }, 8), next, 'nothing changes where all are refused');
   const settled = [
     { id: 'a', isUsed: false },
     { id: 'c', isUsed: true },
     { id: 'b', isUsed: false },
   ];
-  const after = accounted(next, { settled }, 9);
+  const after = applyAccounting(next, { settled }, 9);
   t.deepEqual(after.status?.used, { pods: '1', 'requests.memory': '1Gi' });
   t.deepEqual([...chargesOf(after).keys()], ['c'], 'what was written stays until it is counted');
   const count = { hard, used: { pods: '1', 'requests.memory': '1Gi' }, seen: ['c'] };
-  t.deepEqual(accounted(after, { count }, 9).metadata.annotations, { own: '1' });
+  t.deepEqual(applyAccounting(after, { count }, 9).metadata.annotations, { own: '1' });
 });
 
 test('a count adds what is charged and not yet seen, until that can’t come any more', (t) => {
-  const charged = accounted(aQuota(hard, none), { charges: [charge('a', '1Gi'), charge('b', '2Gi')] }, 1_000);
+  const charged = applyAccounting(aQuota(hard, none), { charges: [charge('a', '1Gi'), charge('b', '2Gi')] }, 1_000);
   const count = { hard, used: { pods: '5', 'requests.memory': '512Mi' }, seen: ['a'] };
-  const next = accounted(charged, { count }, 2_000);
+  const next = applyAccounting(charged, { count }, 2_000);
   t.deepEqual(next.status?.used, { pods: '6', 'requests.memory': '2560Mi' });
   t.deepEqual([...chargesOf(next).keys()], ['b']);
-  const last = accounted(next, { count }, 1_000 + limits.chargeMs);
+  const last = applyAccounting(next, { count }, 1_000 + limits.chargeMs);
   t.deepEqual(last.status?.used, count.used);
   t.is(last.metadata.annotations, undefined);
 });
 
 test('a charge by a clock that was ahead is forgotten as soon as others, counted from when that is seen', (t) => {
-  const ahead = accounted(aQuota(hard, none), { charges: [charge('a', '1Gi')] }, 3_600_000);
+  const ahead = applyAccounting(aQuota(hard, none), { charges: [charge('a', '1Gi')] }, 3_600_000);
   const count = { hard, used: none, seen: [] };
-  const seen = accounted(ahead, { count }, 1_000);
+  const seen = applyAccounting(ahead, { count }, 1_000);
   t.is(chargesOf(seen).size, 1);
-  t.is(chargesOf(accounted(seen, { count }, 1_000 + limits.chargeMs)).size, 0);
+  t.is(chargesOf(applyAccounting(seen, { count }, 1_000 + limits.chargeMs)).size, 0);
 });
 
 test('what people write in the place of the charges counts for nothing', (t) => {
   for (const text of ['', '7', 'null', '{"a":1,"b":null,"c":{"atMs":1,"amounts":{"pods":"many"}}}']) {
     const quota = aQuota(hard, none, { 'quota.troupe.dev/charges': text });
     t.is(chargesOf(quota).size, 0);
-    t.deepEqual(accounted(quota, { charges: [charge('a', '1Gi')] }, 1).status?.used, {
+    t.deepEqual(applyAccounting(quota, { charges: [charge('a', '1Gi')] }, 1).status?.used, {
       pods: '1',
       'requests.memory': '1Gi',
     });
@@ -79,7 +79,7 @@ test('of very many charges the newest are remembered', (t) => {
     type: 'pods',
     amounts: { pods: '1' },
   }));
-  const next = accounted(aQuota({ pods: '9999' }, { pods: '0' }), { charges }, 1);
+  const next = applyAccounting(aQuota({ pods: '9999' }, { pods: '0' }), { charges }, 1);
   t.deepEqual(next.status?.used, { pods: String(charges.length) });
   t.deepEqual(
     [chargesOf(next).size, chargesOf(next).has('c5'), chargesOf(next).has('c4')],

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { accounted, chargesOf, whyRefused } from '../../../../../schemas/kinds/quota/charges.js';
+import { applyAccounting, chargesOf, findQuotaViolation } from '../../../../../schemas/kinds/quota/charges.js';
 import { usageOf } from '../../../../../schemas/kinds/quota/object-usage.js';
-import { type ResourceQuota, takenFrom, usedOf } from '../../../../../schemas/kinds/quota/quota-usage.js';
+import { type ResourceQuota, additionalUsage, usedOf } from '../../../../../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { picksOf } from '../../../../harness/any-fields.js';
 import { modelDemand, ModelQuota, modelUsage, thousandthsOf } from '../../../../harness/quota-model.js';
@@ -111,9 +111,9 @@ test('10,000 generated quotas take, refuse and give back writes as a slow model 
     for (const id of ['a', 'b', 'c']) {
       const write = aWrite(pick);
       const { type, object, before } = write;
-      const amounts = takenFrom(quota, type, usageOf(type, object), before && usageOf(type, before));
-      const why = whyRefused(quota, { type, amounts });
-      quota = accounted(quota, { charges: [{ id, type, amounts }] }, NOW_MS);
+      const amounts = additionalUsage(quota, type, usageOf(type, object), before && usageOf(type, before));
+      const why = findQuotaViolation(quota, { type, amounts });
+      quota = applyAccounting(quota, { charges: [{ id, type, amounts }] }, NOW_MS);
       const isTaken = chargesOf(quota).has(id);
 
       const exceeded = model.charge(write);
@@ -124,7 +124,7 @@ test('10,000 generated quotas take, refuse and give back writes as a slow model 
       const isFilled = (name: string) => demand(name) > 0 && model.used[name] === model.hard[name];
       if (!refusal && Object.keys(model.hard).some(isFilled)) seen.filled++;
       if (pick(4) === 0) {
-        quota = accounted(quota, { settled: [{ id, isUsed: false }] }, NOW_MS);
+        quota = applyAccounting(quota, { settled: [{ id, isUsed: false }] }, NOW_MS);
         if (!refusal) model.giveBack(write);
         seen.givenBack++;
       }

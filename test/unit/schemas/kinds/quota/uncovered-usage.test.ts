@@ -1,7 +1,7 @@
 import test from 'ava';
 import { usageOf } from '../../../../../schemas/kinds/quota/object-usage.js';
 import type { ResourceQuota } from '../../../../../schemas/kinds/quota/quota-usage.js';
-import { whyUncovered, type LimitedResource } from '../../../../../schemas/kinds/quota/uncovered-usage.js';
+import { findUncoveredUsage, type LimitedResource } from '../../../../../schemas/kinds/quota/uncovered-usage.js';
 
 const metadata = { name: 'a', namespace: 'shop', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
 const aPod = (cpu: string, priorityClassName?: string) => ({
@@ -59,6 +59,6 @@ const cases: readonly Case[] = [
 for (const [title, limited, quotas, pod, why] of cases)
   test(title, (t) => {
     const now = usageOf('pods', pod as never);
-    t.is(whyUncovered([limited], quotas, { type: 'pods', now, before: undefined }), why);
-    t.is(whyUncovered([limited], quotas, { type: 'pods', now, before: now }), undefined, 'nothing more is taken');
+    t.is(findUncoveredUsage([limited], quotas, { type: 'pods', now, before: undefined }), why);
+    t.is(findUncoveredUsage([limited], quotas, { type: 'pods', now, before: now }), undefined, 'nothing more is taken');
   });

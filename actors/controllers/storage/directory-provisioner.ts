@@ -1,0 +1,96 @@
+/**
+ * The built-in provisioner. It gives each claim of its class a directory on the node that the scheduler selected, and
+ * deletes the directory after the claim, unless the volume's reclaim policy is Retain.
+ */
+import { DIRECTORY_FINALIZER, directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
+import { keyOf, keyOfObject, type ObjectKey, type PersistentVolume } from '../../../schemas/meta/object.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import {
+  again,
+  type Controller,
+  type ControllerContext,
+  done,
+  type Outcome,
+} from '../../../runtime/reconcile/controller.js';
+import { NodeUnavailableError, type NodeDirectories } from '../../../runtime/reconcile/node-directories.js';
+import { messageOf, unlessGone } from '../write-errors.js';
+import { DirectoryProvisioning } from './directory-provisioning.js';
+import { awaitsDirectory, needsReclaim } from './directory-volume.js';
+import { claimsView, classesView, type StorageViews, VOLUMES, volumesView } from './volume-views.js';
+
+const LOOK_AGAIN_MS = 60_000;
+
+/** Keys are claim keys and volume names. They cannot collide, because only claims have a namespace. */
+export class DirectoryProvisioner implements Controller {
+  readonly name = 'folder-provisioner';
+  readonly concurrency = 10;
+  #context!: ControllerContext;
+  #views!: StorageViews;
+  #provisioning!: DirectoryProvisioning;
+
+  constructor(private readonly folders: Pick<NodeDirectories, 'make' | 'remove'>) {}
+
+  async start(context: ControllerContext): Promise<void> {
+    const { views, events } = context;
+    const opened = [views.of(volumesView), views.of(claimsView), views.of(classesView)] as const;
+    const [volumes, claims, classes] = await Promise.all(opened);
+    this.#context = context;
+    this.#views = { volumes, claims, classes };
+    this.#provisioning = new DirectoryProvisioning(this.#views, this.folders, (...event) => events.record(...event));
+    context.watch(claims, (claim) => (awaitsDirectory(claim) ? [keyOfObject(claim)] : []));
+    context.watch(volumes, (volume, key) => {
+      const { claimRef } = volume.spec;
+      // A waiting claim needs a new volume if this one is deleted.
+      return directoryOfVolume(volume) ? [key, keyOf(claimRef?.namespace, claimRef?.name ?? '')] : [];
+    });
+  }
+
+  async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
+    const claim = this.#views.claims.get(key);
+    if (claim) return awaitsDirectory(claim) ? this.#provisioning.make(claim, client) : done;
+    const volume = this.#views.volumes.get(key);
+    return volume && directoryOfVolume(volume) && needsReclaim(volume) ? this.#reclaim(volume, client) : done;
+  }
+
+  /**
+   * Deletes the volume first, so that it can no longer be claimed. Its finalizer keeps it until the directory is gone.
+   */
+  async #reclaim(volume: PersistentVolume, client: ResourceClient): Promise<Outcome> {
+    const { name, uid, resourceVersion, deletionTimestamp } = volume.metadata;
+    if (!deletionTimestamp) {
+      await unlessGone(client.delete(VOLUMES, name, { preconditions: { uid, resourceVersion } }));
+      return done;
+    }
+    const isDeleted = volume.spec.persistentVolumeReclaimPolicy === 'Delete';
+    const why = isDeleted ? await this.#whyNotRemoved(volume, client) : undefined;
+    if (why !== undefined) {
+      this.#context.events.record(volume, 'Warning', 'VolumeFailedDelete', why);
+      return again(LOOK_AGAIN_MS);
+    }
+    await unlessGone(client.update<PersistentVolume>(VOLUMES, name, uid, withoutFinalizer));
+    return done;
+  }
+
+  /** Removes the directory, or returns an error message. A deleted node counts as success, as its disk is gone too. */
+  async #whyNotRemoved(volume: PersistentVolume, client: ResourceClient): Promise<string | undefined> {
+    const { nodes, ...folder } = directoryOfVolume(volume)!;
+    for (const node of nodes) {
+      try {
+        await this.folders.remove(node, folder);
+      } catch (error) {
+        const isNodeGone = error instanceof NodeUnavailableError && !(await client.read('nodes', node));
+        if (!isNodeGone) return messageOf(error);
+      }
+    }
+    return undefined;
+  }
+}
+
+function withoutFinalizer(volume: PersistentVolume): PersistentVolume | undefined {
+  const { finalizers = [], ...metadata } = volume.metadata;
+  if (!finalizers.includes(DIRECTORY_FINALIZER)) return undefined;
+  return {
+    ...volume,
+    metadata: { ...metadata, finalizers: finalizers.filter((name) => name !== DIRECTORY_FINALIZER) },
+  };
+}

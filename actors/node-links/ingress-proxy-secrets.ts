@@ -1,0 +1,91 @@
+/**
+ * Authorizes ingress proxy nodes to read the Secrets and ConfigMaps that Ingresses and Gateways reference. They get
+ * only certificates with their keys, CAs and password hashes, and no other entries.
+ */
+import type { Views, ViewSpec } from '../../runtime/views/view.js';
+import { referencedSecrets } from '../../networking/ingress/referenced-secrets.js';
+import { isHash } from '../../networking/proxy/read-users.js';
+import {
+  gatewayCaConfigMaps,
+  gatewaySecrets,
+  policyCaConfigMaps,
+} from '../../networking/gateway-api/gateway-secrets.js';
+import { ingressFeed } from '../../schemas/messages/ingress-feeds.js';
+import { backendPolicyFeed, gatewayFeed, listenerSetFeed } from '../../schemas/messages/gateway-feeds.js';
+import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages/ingress-proxy-node-feed.js';
+import type { ConfigMap, ObjectKey, Secret } from '../../schemas/meta/object.js';
+import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
+
+const namedSecrets: ViewSpec<readonly ObjectKey[]> = {
+  type: ingressFeed.type,
+  project(ingress, key) {
+    const item = ingressFeed.project(ingress);
+    const keys = item ? referencedSecrets(key, item) : [];
+    return keys.length > 0 ? keys : undefined;
+  },
+  indexes: { secret: (keys) => keys },
+};
+
+type NamedBy<Item> = (key: ObjectKey, item: Item) => readonly ObjectKey[];
+
+const namedIn = <Item>(feed: NodeFeed<Item>, namedBy: NamedBy<Item>): ViewSpec<readonly ObjectKey[]> => ({
+  type: feed.type,
+  project(object, key) {
+    const item = feed.project(object);
+    return item && namedBy(key, item);
+  },
+  indexes: { secret: (keys) => keys },
+});
+
+const secretsOfGateways = [namedIn(gatewayFeed, gatewaySecrets), namedIn(listenerSetFeed, gatewaySecrets)];
+const authoritiesOfGateways = [
+  namedIn(gatewayFeed, gatewayCaConfigMaps),
+  namedIn(backendPolicyFeed, policyCaConfigMaps),
+];
+
+export class IngressProxySecrets {
+  constructor(private readonly views: Views) {}
+
+  /** Whether the node may read the Secret. If some nodes are labelled as proxy nodes, all others may read none. */
+  async isNamedFor(node: string, key: ObjectKey): Promise<boolean> {
+    const labelled = await this.views.of<true>(ingressProxyNodeFeed);
+    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isNamed(key);
+  }
+
+  /** Like `isNamedFor`, for a ConfigMap with CA certificates. */
+  async isTrustedFor(node: string, key: ObjectKey): Promise<boolean> {
+    const labelled = await this.views.of<true>(ingressProxyNodeFeed);
+    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isIn(authoritiesOfGateways, key);
+  }
+
+  async #isIn(specs: readonly ViewSpec<readonly ObjectKey[]>[], key: ObjectKey): Promise<boolean> {
+    for (const spec of specs) {
+      const view = await this.views.of(spec).catch(() => undefined); // The type may not be defined.
+      if (view && !view.by('secret', key).next().done) return true;
+    }
+    return false;
+  }
+
+  async #isNamed(key: ObjectKey): Promise<boolean> {
+    if (await this.#isIn(secretsOfGateways, key)) return true;
+    const view = await this.views.of(namedSecrets);
+    const isThere = () => !view.by('secret', key).next().done;
+    if (isThere()) return true;
+    await view.fresh(); // The node may have received the Ingress before this view did.
+    return isThere();
+  }
+}
+
+const FIELDS = ['tls.crt', 'tls.key', 'auth', 'ca.crt', 'ca.crl'];
+
+export const proxySecretFields = (secret: Secret): Secret => ({
+  ...secret,
+  data: Object.fromEntries(
+    Object.entries(secret.data ?? {}).filter(([name, value]) => FIELDS.includes(name) || isHash(value)),
+  ),
+});
+
+export const proxyCaBundleOf = ({ data, ...configMap }: ConfigMap): ConfigMap => ({
+  ...configMap,
+  data: Object.fromEntries(Object.entries(data ?? {}).filter(([name]) => name === 'ca.crt')),
+});

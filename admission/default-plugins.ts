@@ -1,0 +1,105 @@
+/**
+ * The default admission plugins, in Kubernetes' order. To add one, write a file in `plug-ins/` and add a line here.
+ * Each plugin declares the operations, kinds and subresources that it handles, and costs nothing for other writes.
+ */
+import type { KindCatalog } from '../runtime/kinds/kind-catalog.js';
+import type { Clock } from '../runtime/process/clock.js';
+import type { Random } from '../runtime/process/random.js';
+import type { Turn } from '../runtime/process/turn.js';
+import type { ResourceCaches } from '../runtime/views/resource-cache.js';
+import type { PostJson } from '../runtime/webhooks/post-json.js';
+import { ObjectLookup } from '../runtime/writes/object-lookup.js';
+import { ObjectAsks } from '../runtime/writes/object-asks.js';
+import type { AdmissionPlugin } from '../runtime/writes/admission-plugin.js';
+import type { PluginSelection } from './plugin-selection.js';
+import { PluginDryRun } from './plugin-dry-run.js';
+import { certificateRequester } from './plugins/certificate-requester.js';
+import { certificateSubjectRestriction } from './plugins/certificate-subject-restriction.js';
+import { defaultIngressClass } from './plugins/default-ingress-class.js';
+import { defaultPriorityClass } from './plugins/default-priority-class.js';
+import { defaultStorageClass } from './plugins/default-storage-class.js';
+import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
+import { deviceAdminAccess } from './plugins/device-admin-access.js';
+import { disruptionBudgets } from './plugins/disruption-budgets.js';
+import { limitRanger } from './plugins/limit-ranger.js';
+import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
+import { mutatingAdmissionWebhook } from './plugins/mutating-admission-webhook.js';
+import { namespaceLifecycle } from './plugins/namespace-lifecycle.js';
+import { nodeDeclaredFeatureValidator } from './plugins/node-declared-feature-validator.js';
+import { nodeRestriction } from './plugins/node-restriction.js';
+import { persistentVolumeClaimResize } from './plugins/persistent-volume-claim-resize.js';
+import { podResizeValidator } from './plugins/pod-resize-validator.js';
+import { podSecurity } from './plugins/pod-security.js';
+import { podTopologyLabels } from './plugins/pod-topology-labels.js';
+import { priorityPlugin } from './plugins/priority.js';
+import { resourceQuotaPlugin } from './plugins/resource-quota.js';
+import { runtimeClassPlugin } from './plugins/runtime-class.js';
+import { unservedIngressWarning } from './plugins/unserved-ingress-warning.js';
+import { serviceAccountPlugin } from './plugins/service-account.js';
+import { serviceAllocation } from './plugins/service-allocation.js';
+import { storageObjectInUseProtection } from './plugins/storage-object-in-use-protection.js';
+import { unenforcedPolicyWarning } from './plugins/unenforced-policy-warning.js';
+import { taintNodesByCondition } from './plugins/taint-nodes-by-condition.js';
+import { validatingAdmissionPolicy } from './plugins/validating-admission-policy.js';
+import { validatingAdmissionWebhook } from './plugins/validating-admission-webhook.js';
+import { whenEnforced } from './plugins/when-enforced.js';
+import type { DenialReport } from '../runtime/writes/denial-report.js';
+import type { Asks } from '../runtime/writes/resource-client.js';
+import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
+import { WebhookCaller } from './webhooks/webhook-caller.js';
+
+export interface PluginDependencies {
+  readonly caches: ResourceCaches;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly turn: Turn;
+  readonly kinds: KindCatalog;
+  readonly directory: Asks;
+  readonly rights: AdmissionAuthorizer;
+  readonly choice?: PluginSelection | undefined;
+  /** Calls a webhook. */
+  readonly post: PostJson;
+  /** Records what would be denied in a cluster that does not enforce limits and policies yet. */
+  readonly refusals?: DenialReport;
+}
+
+export function defaultPlugins(parts: PluginDependencies): readonly AdmissionPlugin[] {
+  const { caches, clock, random, turn, kinds, directory, rights, choice } = parts;
+  const known = new ObjectLookup(caches);
+  const asks = new ObjectAsks({ directory, random, repeats: false }, 'system');
+  const webhooks = new WebhookCaller(parts);
+  const rehearsal = parts.refusals && new PluginDryRun(parts.refusals);
+  const enforced = (plugIn: AdmissionPlugin) => whenEnforced(known, plugIn, rehearsal);
+  const all = [
+    namespaceLifecycle,
+    enforced(limitRanger(caches)),
+    certificateRequester,
+    serviceAccountPlugin(known, clock, random),
+    enforced(nodeRestriction(known, rights)),
+    taintNodesByCondition,
+    enforced(podSecurity(caches, clock, choice?.podSecurity)),
+    priorityPlugin(known),
+    defaultPriorityClass(known),
+    defaultTolerationSeconds,
+    defaultStorageClass(known),
+    storageObjectInUseProtection,
+    persistentVolumeClaimResize(known),
+    runtimeClassPlugin(known),
+    certificateSubjectRestriction,
+    defaultIngressClass(known),
+    podTopologyLabels(known),
+    nodeDeclaredFeatureValidator(known),
+    podResizeValidator(known),
+    deviceAdminAccess(known),
+    unenforcedPolicyWarning(known),
+    unservedIngressWarning(known),
+    enforced(mutatingAdmissionPolicy(caches, { known, kinds, rights, turn })),
+    enforced(mutatingAdmissionWebhook({ caches, known, kinds, rights }, webhooks)),
+    enforced(validatingAdmissionPolicy(caches, { known, kinds, rights, turn })),
+    enforced(validatingAdmissionWebhook({ caches, known, kinds, rights }, webhooks)),
+    serviceAllocation(caches, random),
+    disruptionBudgets(caches, clock),
+    enforced(resourceQuotaPlugin(caches, asks, choice?.limitedResources)),
+  ];
+  return choice?.arranged(all, { known, kinds, clock, rights }) ?? all;
+}

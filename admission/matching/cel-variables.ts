@@ -1,0 +1,45 @@
+/** Builds the CEL variables of a write for policies and webhook conditions. */
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import { requestVariable } from './request-variable.js';
+import { convertToVersion } from './convert-to-version.js';
+import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
+import { authorizerFor } from './cel-authorizer.js';
+import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
+import { nameAndNamespaceOf } from './write-names.js';
+import type { CelVariables } from './evaluation.js';
+
+export interface CelVariableDependencies {
+  readonly known: ObjectLookup;
+  readonly rights: AdmissionAuthorizer;
+}
+
+/** Converts the objects to `version`. Expressions that use the result must be evaluated inside `answeredBy`. */
+export async function buildCelVariables(
+  request: AdmissionRequest,
+  version: KindDefinition,
+  { known, rights }: CelVariableDependencies,
+): Promise<CelVariables> {
+  const { definition, object, oldObject } = request;
+  const { namespace } = definition.namespaced ? nameAndNamespaceOf(request) : {};
+  const found = namespace ? await known.find('namespaces', namespace) : undefined;
+  return {
+    object: object && convertToVersion(version, object, request),
+    oldObject: oldObject && convertToVersion(version, oldObject, request),
+    namespaceObject: found && namespaceVariable(found.object),
+    request: requestVariable(request, version),
+    authorizer: authorizerFor(request, rights),
+  };
+}
+
+function namespaceVariable({ metadata, spec, status }: KubeObject): unknown {
+  const {
+    ownerReferences: _,
+    managedFields: __,
+    ...shown
+  } = metadata as KubeObject['metadata'] & {
+    managedFields?: unknown;
+  };
+  return { metadata: shown, spec, status };
+}

@@ -1,0 +1,66 @@
+/**
+ * Records what plugins would deny if they were enforced, without delaying the write. They run as a dry run, so no quota
+ * is charged and webhooks have no side effects.
+ */
+import { StatusError } from '../schemas/errors.js';
+import { accessReport as limits } from '../schemas/limits.js';
+import { cloneJson } from '../schemas/meta/clone.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../runtime/writes/admission-plugin.js';
+import type { DenialReport } from '../runtime/writes/denial-report.js';
+import type { ResourceClient } from '../runtime/writes/resource-client.js';
+
+export class PluginDryRun {
+  #inFlight = 0;
+
+  constructor(private readonly book: DenialReport) {}
+
+  /** Runs only webhooks and policies. Plugins that merely set defaults deny nothing. */
+  change(plugIn: AdmissionPlugin, request: AdmissionRequest, round: 1 | 2): void {
+    if (!plugIn.isForeign || round === 2) return;
+    // A copy, because the real write keeps modifying the draft.
+    const object = request.object && cloneJson(request.object);
+    this.#try(request, async (dry) => void (await plugIn.change!({ ...dry, object }, round)));
+  }
+
+  check(plugIn: AdmissionPlugin, request: AdmissionRequest): void {
+    this.#try(request, async (dry) => plugIn.check!(dry));
+  }
+
+  reserve(plugIn: AdmissionPlugin, request: AdmissionRequest, cluster: ResourceClient): void {
+    this.#try(request, async (dry) => void (await plugIn.reserve!(dry, cluster).take()));
+  }
+
+  /** Skips the rehearsal if too many are running, so that a hanging webhook cannot pile them up. */
+  #try(request: AdmissionRequest, act: (dry: AdmissionRequest) => Promise<void>): void {
+    if (request.dryRun || this.#inFlight >= limits.rehearsalsMax) return;
+    this.#inFlight++;
+    act({ ...request, dryRun: true, warnings: [], options: { ...request.options } })
+      .catch((error: unknown) => this.#record(request, error))
+      .finally(() => this.#inFlight--);
+  }
+
+  #record({ originator, operation, definition, subresource, key }: AdmissionRequest, error: unknown): void {
+    if (!(error instanceof StatusError)) return;
+    const resource = subresource ? `${definition.plural}/${subresource}` : definition.plural;
+    const where = definition.namespaced ? ` in ${key.slice(0, key.indexOf('/'))}` : '';
+    const what = `${operation.toLowerCase()} ${resource}${where}`;
+    this.book.note({ who: originator.username, what, why: summarizeDenial(error.message) });
+  }
+}
+
+/** Patterns for the part of a denial message that names the cause and is the same for every write. */
+const REFUSERS = [
+  /exceeded quota: [^,]+/,
+  /failed quota: [^:]+: must specify [^:]+/,
+  /violates PodSecurity "[^"]+"/,
+  /(admission|failed calling) webhook "[^"]+"( does not support dry run)?/,
+  /ValidatingAdmissionPolicy '[^']+'/,
+];
+
+export function summarizeDenial(message: string): string {
+  for (const refuser of REFUSERS) {
+    const found = refuser.exec(message);
+    if (found) return found[0];
+  }
+  return message.replace(/^.*? is forbidden: /, '').slice(0, limits.reasonLengthMax);
+}

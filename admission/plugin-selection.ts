@@ -1,0 +1,25 @@
+/** The administrator's selection and configuration of admission plugins. */
+import type { KindCatalog } from '../runtime/kinds/kind-catalog.js';
+import type { Clock } from '../runtime/process/clock.js';
+import type { ObjectLookup } from '../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin } from '../runtime/writes/admission-plugin.js';
+import type { ResourceClient } from '../runtime/writes/resource-client.js';
+import type { LimitedResource } from '../schemas/kinds/quota/uncovered-usage.js';
+import type { PodSecuritySettings } from './configuration/pod-security-settings.js';
+import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
+
+export interface OptionalPluginDependencies {
+  readonly known: ObjectLookup;
+  readonly kinds: KindCatalog;
+  readonly clock: Clock;
+  readonly rights: AdmissionAuthorizer;
+}
+
+export interface PluginSelection {
+  readonly podSecurity?: PodSecuritySettings | undefined;
+  readonly limitedResources?: readonly LimitedResource[] | undefined;
+  /** Creates the namespace of a user's new object. Absent unless NamespaceAutoProvision is enabled. */
+  readonly provideNamespace?: ((cluster: ResourceClient, name: string) => Promise<void>) | undefined;
+  /** Inserts the enabled plugins among the default ones, and removes the disabled ones. */
+  arranged(byDefault: readonly AdmissionPlugin[], parts: OptionalPluginDependencies): readonly AdmissionPlugin[];
+}

@@ -1,0 +1,69 @@
+/**
+ * Applies limits and policies only in clusters that enforce them. Older versions merely stored such objects, and an
+ * upgrade must not break running workloads. In their clusters, would-be denials are only recorded until an
+ * administrator turns enforcement on.
+ */
+import { ENFORCED, isEnforced } from '../../schemas/kinds/core/enforcement.js';
+import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
+import { andThen } from '../../runtime/writes/object-lookup.js';
+import type { AdmissionPlugin, Hold } from '../../runtime/writes/admission-plugin.js';
+import type { PluginDryRun } from '../plugin-dry-run.js';
+
+/** Wraps a plugin so that it has no effect while enforcement is off. */
+export function whenEnforced(known: ObjectLookup, plugIn: AdmissionPlugin, rehearsal?: PluginDryRun): AdmissionPlugin {
+  const ifOn = <R>(act: () => R | Promise<R>, otherwise?: () => void): R | undefined | Promise<R | undefined> =>
+    andThen(known.find('namespaces', ENFORCED.namespace), (found) => {
+      if (isEnforced(found?.object)) return act();
+      otherwise?.();
+      return undefined;
+    });
+  return {
+    ...plugIn,
+    ...(plugIn.change
+      ? {
+          change: (request, round) =>
+            ifOn(
+              () => plugIn.change!(request, round),
+              () => rehearsal?.change(plugIn, request, round),
+            ),
+        }
+      : {}),
+    ...(plugIn.check
+      ? {
+          check: (request) =>
+            ifOn(
+              () => plugIn.check!(request),
+              () => rehearsal?.check(plugIn, request),
+            ),
+        }
+      : {}),
+    ...(plugIn.reserve
+      ? {
+          reserve: (request, cluster) =>
+            heldIfOn(
+              (act) => ifOn(act, () => rehearsal?.reserve(plugIn, request, cluster)),
+              () => plugIn.reserve!(request, cluster),
+            ),
+        }
+      : {}),
+  };
+}
+
+type IfOn = <R>(act: () => R | Promise<R>) => R | undefined | Promise<R | undefined>;
+
+function heldIfOn(ifOn: IfOn, make: () => Hold): Hold {
+  const hold = make();
+  let isTaken = false;
+  return {
+    restsOnVersion: hold.restsOnVersion ?? false,
+    async take() {
+      return ifOn(() => {
+        isTaken = true;
+        return hold.take();
+      });
+    },
+    async settle(written) {
+      if (isTaken) await hold.settle(written);
+    },
+  };
+}

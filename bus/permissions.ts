@@ -1,0 +1,64 @@
+/**
+ * The NATS publish and subscribe permissions of each role (see docs/concepts/protocol.md). No role uses the `_INBOX` subjects.
+ * The server denies everything that is not listed.
+ */
+import { type BusIdentity, selfToken } from './nats/wire-subjects.js';
+import { chaosSubject, nodeToken } from './subjects.js';
+
+/** Permissions in the format of the NATS server's configuration. */
+export interface BusPermissions {
+  readonly publish: { readonly allow: readonly string[]; readonly deny?: readonly string[] };
+  readonly subscribe: { readonly allow: readonly string[]; readonly deny?: readonly string[] };
+}
+
+export interface PermissionOptions {
+  /** Whether the cluster record in the store allows fault injection. */
+  readonly allowChaos?: boolean;
+}
+
+/** Returns the permissions of one process in the cluster. */
+export function getBusPermissions(
+  cluster: string,
+  identity: BusIdentity,
+  { allowChaos = false }: PermissionOptions = {},
+): BusPermissions {
+  const within = (subjects: readonly string[]) => subjects.map((subject) => `${cluster}.${subject}`);
+  const self = selfToken(identity);
+  const name = nodeToken(identity.name);
+  const chaos = [chaosSubject, `${chaosSubject}.>`];
+  const allowedChaos = allowChaos ? chaos : [];
+  switch (identity.role) {
+    case 'agent':
+      // An agent receives messages for its own node and for all nodes. Fault injection also uses its own subjects.
+      return {
+        publish: { allow: within([`up.${name}.>`]) },
+        subscribe: { allow: within([`down.${name}.>`, 'nodes.>']) },
+      };
+    case 'host':
+      return {
+        publish: { allow: within(['>']), deny: within(chaos) },
+        subscribe: { allow: within(['>']), ...(allowChaos ? {} : { deny: within(chaos) }) },
+      };
+    case 'gateway':
+      return {
+        publish: { allow: within(['ask.>', 'raise', `down.*.stream.${self}.*`, 'reply.operator.>']) },
+        subscribe: {
+          allow: within([
+            'changes.>',
+            'heads',
+            'hosts',
+            'queue.>',
+            'admin.>',
+            `reply.${self}.>`,
+            `up.*.stream.${self}.*`,
+            ...allowedChaos,
+          ]),
+        },
+      };
+    case 'operator':
+      return {
+        publish: { allow: within(['admin.>', ...allowedChaos]) },
+        subscribe: { allow: within([`reply.${self}.>`]) },
+      };
+  }
+}

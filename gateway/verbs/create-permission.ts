@@ -1,0 +1,13 @@
+/** An extra authorization check for requests that turn out to need `create` in addition to their own verb. */
+import type { ForbiddenError } from '../../schemas/errors.js';
+import { resourceAttributes } from '../access/request-attributes.js';
+import { denialError } from '../access/denial-error.js';
+import type { ResourceCall } from '../resource-call.js';
+
+/** Returns the error to throw if the user may not create the object in the path, otherwise undefined. */
+export async function checkCreatePermission(call: ResourceCall): Promise<ForbiddenError | undefined> {
+  const { parts, request, path, query, user } = call;
+  const attributes = { ...resourceAttributes(user, request.method, path, query), verb: 'create' };
+  const decision = await parts.authorizer.authorize(attributes);
+  return decision.allowed ? undefined : denialError(decision, attributes);
+}

@@ -1,0 +1,105 @@
+/** The shared feeds that this agent uses. Each is subscribed to on first use, so unused feeds cost nothing. */
+import type { Bus, Subscription } from '../../bus/bus.js';
+import { nodesSubject } from '../../bus/subjects.js';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { Random } from '../../runtime/process/random.js';
+import {
+  type FeedDifference,
+  type FeedName,
+  type FeedSnapshot,
+  INITIAL_POSITION,
+} from '../../schemas/messages/node-link-feeds.js';
+import { policyFeed } from '../../networking/policies/policy-feed.js';
+import { agentLimits } from '../agent-limits.js';
+import { SubscribedFeed } from './subscribed-feed.js';
+
+export interface FeedSubscriptionsDependencies {
+  readonly bus: Bus;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+export class FeedSubscriptions {
+  readonly #feeds = new Map<string, SubscribedFeed<unknown>>();
+  readonly #subscriptions = new Map<string, Subscription>();
+  readonly #onAnswered = new Set<(sentMs: number) => void>();
+  #beatSoon: Timer | undefined;
+  /** The last heartbeat was answered by a version that does not support feeds. */
+  areUnsupported = false;
+
+  constructor(
+    private readonly parts: FeedSubscriptionsDependencies,
+    private readonly beat: () => void,
+  ) {}
+
+  /** Subscribes to a feed. Repeated calls return the same object. */
+  hear<Item>(feed: FeedName<Item>): SubscribedFeed<Item> {
+    const known = this.#feeds.get(feed.name);
+    if (known) return known as SubscribedFeed<Item>; // Created below from the same feed declaration.
+    const heard = new SubscribedFeed(feed);
+    this.#feeds.set(feed.name, heard);
+    if (!feed.project) return heard;
+    const subscription = this.parts.bus.subscribe(nodesSubject(feed.name), (message) => {
+      if (!heard.hear(message as FeedDifference<Item> | FeedSnapshot<Item>)) this.#scheduleEarlyHeartbeat();
+    });
+    this.#subscriptions.set(feed.name, subscription);
+    return heard;
+  }
+
+  /** The position of each feed's copy, for a heartbeat. Undefined if no feed is in use. */
+  get positions(): Record<string, string> | undefined {
+    if (this.#feeds.size === 0) return undefined;
+    return Object.fromEntries([...this.#feeds].map(([name, { position }]) => [name, position]));
+  }
+
+  /** The feeds whose subjects the bus does not permit this agent to subscribe to, for a heartbeat. */
+  get refused(): string[] {
+    return [...this.#subscriptions].flatMap(([name, subscription]) => (subscription.isRefused?.() ? [name] : []));
+  }
+
+  /**
+   * Whether to send a heartbeat right after registering: a feed is still empty, or new pods may depend on missed
+   * network policies.
+   */
+  get needHeartbeat(): boolean {
+    return (
+      this.#feeds.has(policyFeed.name) ||
+      [...this.#feeds.values()].some(({ position }) => position === INITIAL_POSITION)
+    );
+  }
+
+  /** Notifies listeners that the heartbeat sent at monotonic time `sentMs` has been answered. */
+  answered(sentMs: number): void {
+    for (const listener of this.#onAnswered) listener(sentMs);
+  }
+
+  onAnswered(listener: (sentMs: number) => void): void {
+    this.#onAnswered.add(listener);
+  }
+
+  /** Records the names of the feeds that the control plane serves, from a heartbeat response. */
+  setFollowed(names: readonly string[] | undefined): void {
+    this.areUnsupported = names === undefined;
+    for (const [name, heard] of this.#feeds) heard.setFollowed(names?.includes(name) ?? false);
+  }
+
+  /** Applies a feed message that was addressed to this node only. */
+  told(message: FeedSnapshot | FeedDifference): void {
+    if (this.#feeds.get(message.feed ?? '')?.hear(message) === false) this.#scheduleEarlyHeartbeat();
+  }
+
+  stop(): void {
+    this.#beatSoon?.cancel();
+    for (const subscription of this.#subscriptions.values()) subscription.end();
+    this.#subscriptions.clear();
+  }
+
+  /** Schedules an early heartbeat, which reports the feeds' positions. One heartbeat covers all missed messages. */
+  #scheduleEarlyHeartbeat(): void {
+    const { clock, random } = this.parts;
+    this.#beatSoon ??= clock.after(random.next() * agentLimits.feedMissedMs, () => {
+      this.#beatSoon = undefined;
+      this.beat();
+    });
+  }
+}

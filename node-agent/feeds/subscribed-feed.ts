@@ -1,0 +1,79 @@
+/** This agent's view of one feed that is broadcast to all agents. */
+import {
+  type FeedDifference,
+  type FeedName,
+  type FeedSnapshot,
+  INITIAL_POSITION,
+} from '../../schemas/messages/node-link-feeds.js';
+import { FeedCopy } from './feed-copy.js';
+
+export class SubscribedFeed<Item> {
+  readonly #copy = new FeedCopy<Item, string>(INITIAL_POSITION);
+  /** The pages received so far of an incoming snapshot. */
+  #pages = new Map<number, FeedSnapshot<Item>>();
+  #isFollowed = false;
+  readonly #listeners = new Set<(keys: readonly string[]) => void>();
+
+  constructor(readonly feed: FeedName<Item>) {}
+
+  get position(): string {
+    return this.#copy.position;
+  }
+
+  /**
+   * Returns undefined if the item does not exist, if the first snapshot has not arrived, or if this node's host is of
+   * an older release that does not serve the feed. The caller should then query the node-link.
+   */
+  get(key: string): Item | undefined {
+    return this.#isFollowed ? this.#copy.items.get(key) : undefined;
+  }
+
+  /** All known items. */
+  get items(): ReadonlyMap<string, Item> {
+    return this.#copy.items;
+  }
+
+  /**
+   * Calls `listener` with the keys of items that may have changed or been deleted. After a snapshot, these are all
+   * keys.
+   */
+  onChange(listener: (keys: readonly string[]) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Records whether the control plane serves this feed, according to the last heartbeat response. */
+  setFollowed(isFollowed: boolean): void {
+    this.#isFollowed = isFollowed;
+  }
+
+  /** Applies a message. Returns false if an earlier message was missed. */
+  hear(message: FeedDifference<Item> | FeedSnapshot<Item>): boolean {
+    if (message.kind === 'snapshot') {
+      this.#collect(message);
+      return true;
+    }
+    const { after, position, changed, gone } = message;
+    if (position === this.position) return true;
+    const isNext = this.#copy.follow(after, position, changed, gone);
+    if (isNext) this.#notify([...changed.map(([key]) => key), ...gone]);
+    return isNext;
+  }
+
+  /** If a page is lost, the copy stays unchanged and the next heartbeat reports its old position again. */
+  #collect(page: FeedSnapshot<Item>): void {
+    if (!page.replaces.includes(this.position)) return;
+    if ([...this.#pages.values()].some(({ position }) => position !== page.position)) this.#pages.clear();
+    this.#pages.set(page.page, page);
+    if (this.#pages.size < page.pages) return;
+    const items = new Map([...this.#pages.values()].flatMap((one) => one.items));
+    this.#pages.clear();
+    const gone = [...this.#copy.items.keys()].filter((key) => !items.has(key));
+    this.#copy.move(page.position, items, gone);
+    this.#notify([...items.keys(), ...gone]);
+  }
+
+  #notify(keys: readonly string[]): void {
+    for (const listener of this.#listeners) listener(keys);
+  }
+}

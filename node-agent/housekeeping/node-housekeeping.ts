@@ -1,0 +1,190 @@
+/**
+ * Prevents a node from running out of the resources that its pods need. The components that act are loaded lazily,
+ * because most nodes never run short.
+ */
+import path from 'node:path';
+import type { HousekeepingContext, Housekeeping } from '../node/lazy-housekeeping.js';
+import type { PodWorker } from '../pod/pod-worker.js';
+import type { Pressure } from '../node/pressure.js';
+import { pulledImagesFile } from './housekeeping-files.js';
+import type { Evictor } from './evictor.js';
+import type { GracefulShutdown } from './graceful-shutdown.js';
+import type { ImageManager } from './image-manager.js';
+import { FileText, type PersistedText } from './persisted-text.js';
+import type { LogLinker, LogLinkerDependencies } from './log-linker.js';
+import { LinuxGauge, type MachineGauge } from './machine-gauge.js';
+import { hasStorageLimit } from './storage-limits.js';
+import { type Shortage, shortagesOf, type Threshold } from './thresholds.js';
+import type { ImageGcPolicy } from './unused-images.js';
+
+export interface HousekeepingOptions {
+  /** The agent's data directory. */
+  readonly dataFolder: string;
+  readonly images: ImageGcPolicy;
+  readonly thresholds: readonly Threshold[];
+  /** Where to link container logs, and how to print notices. */
+  readonly logs: Pick<LogLinkerDependencies, 'roots' | 'say'>;
+  /** How long a shutdown waits for pods. Undefined disables graceful node shutdown. */
+  readonly shutdownSeconds?: number | undefined;
+  readonly gauge?: MachineGauge;
+  /** Persists the list of pulled images. Defaults to a file in the data directory. */
+  readonly imageList?: PersistedText;
+  /**
+   * How long a pressure condition stays set after the shortage is over, to prevent flapping. The kubelet's
+   * evictionPressureTransitionPeriod.
+   */
+  readonly toldMs?: number;
+}
+
+const INTERVAL_MS = 10_000;
+/** The interval while an evicted pod is still terminating. */
+const EVICTING_INTERVAL_MS = 1_000;
+const EVICTION_WAIT_MS_MAX = 30_000;
+const PRESSURE_TRANSITION_MS = 300_000;
+
+export class NodeHousekeeping implements Housekeeping {
+  readonly #gauge: MachineGauge;
+  readonly #imageList: PersistedText;
+  /** When each pressure was last observed. */
+  readonly #pressures = new Map<Pressure, number>();
+  #images: Promise<ImageManager> | undefined;
+  #evictor: Promise<Evictor> | undefined;
+  #logs: Promise<LogLinker> | undefined;
+  #shutdown: GracefulShutdown | undefined;
+  #syncing: Promise<void> = Promise.resolve();
+  /** The last logged error about log links, to avoid repeating it. */
+  #logsFailure: string | undefined;
+  #evicting: { readonly actors: readonly PodWorker[]; readonly untilMs: number } | undefined;
+
+  constructor(
+    private readonly options: HousekeepingOptions,
+    private readonly agent: HousekeepingContext,
+  ) {
+    this.#gauge = options.gauge ?? new LinuxGauge();
+    this.#imageList = options.imageList ?? new FileText(path.join(options.dataFolder, pulledImagesFile));
+  }
+
+  async pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+    await (await this.#getImageManager()).pulled(name, id, isNew, by);
+  }
+
+  async neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
+    return this.#hasImages ? (await this.#getImageManager()).neededFor(name, id) : undefined;
+  }
+
+  /** Calls are serialized. */
+  follow(): Promise<void> {
+    this.#syncing = this.#syncing
+      .then(async () => (await this.#getLogLinker()).follow())
+      .catch(({ message }: Error) => {
+        if (message === this.#logsFailure) return;
+        this.#logsFailure = message;
+        this.agent.logger.warn({ error: message }, 'failed to link container logs for log collectors');
+      });
+    return this.#syncing;
+  }
+
+  stop(): void {
+    this.#shutdown?.stop();
+  }
+
+  async look(): Promise<number> {
+    const { clock, logger } = this.agent;
+    if (this.options.shutdownSeconds && !this.#shutdown) await this.#holdShutdown(this.options.shutdownSeconds);
+    if (this.#isEvictionPending()) return EVICTING_INTERVAL_MS;
+    try {
+      const evicted = await this.#check();
+      if (evicted.length === 0) return INTERVAL_MS;
+      this.#evicting = { actors: evicted, untilMs: clock.monotonic() + EVICTION_WAIT_MS_MAX };
+      return EVICTING_INTERVAL_MS;
+    } catch (error) {
+      logger.warn({ error: (error as Error).message }, 'failed to check the node for resource pressure');
+      return INTERVAL_MS;
+    }
+  }
+
+  async #check(): Promise<readonly PodWorker[]> {
+    const [shortage] = await this.#shortages();
+    if (this.#hasImages) await (await this.#getImageManager()).keepRoom();
+    const hasLimits = [...this.agent.pods()].some(({ pod }) => hasStorageLimit(pod));
+    if (!hasLimits && !shortage) return [];
+    const evictor = await this.#getEvictor();
+    const evicted = await evictor.holdLimits();
+    return evicted.length > 0 || !shortage ? evicted : evictor.relieve(shortage);
+  }
+
+  /** Also updates the node's pressure conditions. */
+  async #shortages(): Promise<readonly Shortage[]> {
+    const { machine, clock } = this.agent;
+    const { dataFolder, thresholds, toldMs = PRESSURE_TRANSITION_MS } = this.options;
+    const shortages = shortagesOf(thresholds, await this.#gauge.observe(dataFolder, machine.imageFolder));
+    const nowMs = clock.monotonic();
+    for (const { pressure } of shortages) this.#pressures.set(pressure, nowMs);
+    for (const [pressure, seenMs] of this.#pressures) if (nowMs - seenMs >= toldMs) this.#pressures.delete(pressure);
+    machine.pressures = [...this.#pressures.keys()];
+    return shortages;
+  }
+
+  /** An evicted pod needs a moment to release its resources. */
+  #isEvictionPending(): boolean {
+    const { actors, untilMs } = this.#evicting ?? { actors: [], untilMs: 0 };
+    const isLeaving =
+      this.agent.clock.monotonic() < untilMs && actors.some((actor) => !actor.hasLeftDisk && !actor.closed);
+    if (!isLeaving) this.#evicting = undefined;
+    return isLeaving;
+  }
+
+  get #hasImages(): boolean {
+    return this.#images !== undefined || this.#imageList.isThere();
+  }
+
+  async #holdShutdown(seconds: number): Promise<void> {
+    const [{ GracefulShutdown: Shutdown }, { Logind }] = await Promise.all([
+      import('./graceful-shutdown.js'),
+      import('./logind.js'),
+    ]);
+    this.#shutdown = new Shutdown({ agent: this.agent, locks: new Logind(), seconds });
+    await this.#shutdown.start().catch(({ message }: Error) => {
+      this.options.logs.say(
+        `Graceful node shutdown is disabled: failed to configure the shutdown delay in systemd (${message.trim()})`,
+      );
+    });
+  }
+
+  #getLogLinker(): Promise<LogLinker> {
+    const { agent, options } = this;
+    return (this.#logs ??= import('./log-linker.js').then(
+      ({ LogLinker: Keeper }) => new Keeper({ agent, ...options.logs }),
+    ));
+  }
+
+  #getImageManager(): Promise<ImageManager> {
+    return (this.#images ??= import('./image-manager.js').then(
+      ({ ImageManager: Keeper }) =>
+        new Keeper({
+          agent: this.agent,
+          list: this.#imageList,
+          room: this.options.images,
+          disk: async () => {
+            const { dataFolder } = this.options;
+            const seen = await this.#gauge.observe(dataFolder, this.agent.machine.imageFolder);
+            return seen['imagefs.available'];
+          },
+        }),
+    ));
+  }
+
+  #getEvictor(): Promise<Evictor> {
+    return (this.#evictor ??= import('./evictor.js').then(
+      ({ Evictor: Loaded }) =>
+        new Loaded({
+          agent: this.agent,
+          // The list of images is read from disk only under disk pressure.
+          images: { removeUnused: async () => (await this.#getImageManager()).cleaner.removeUnused() },
+          gauge: this.#gauge,
+          hasImageDisk: () => this.#gauge.hasImageDisk(this.options.dataFolder, this.agent.machine.imageFolder),
+          shortages: () => this.#shortages(),
+        }),
+    ));
+  }
+}

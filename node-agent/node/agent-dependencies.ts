@@ -1,0 +1,59 @@
+/** The dependencies and options of a node agent. */
+import type { Bus } from '../../bus/bus.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { Random } from '../../runtime/process/random.js';
+import type { Turn } from '../../runtime/process/turn.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
+import type { ClusterDns } from '../network/resolv-conf.js';
+import type { ProbeTransport } from '../probes/probe-transport.js';
+import type { PodVolumes } from '../volumes/pod-volumes.js';
+import type { AgentState } from './agent-state.js';
+import type { HeartbeatSchedule } from './heartbeat-schedule.js';
+import type { LoadHousekeeping } from './lazy-housekeeping.js';
+import type { NodeOptions } from './node-status.js';
+import type { PodServices } from '../pod/pod-services.js';
+import type { HostAccess } from './node-streams.js';
+
+export interface NodeAgentOptions extends NodeOptions {
+  readonly clusterDomain?: string;
+  readonly clusterDns?: ClusterDns;
+  /** Whether to record Events about the node itself. Defaults to true. */
+  readonly nodeEvents?: boolean;
+  /** The API address that pods get in KUBERNETES_SERVICE_HOST and related variables. */
+  readonly apiService?: { readonly host: string; readonly port: number };
+  /** Whether pods get environment variables for the Services of their namespace. Defaults to false. */
+  readonly serviceLinks?: boolean;
+  /** Called for each further registration failure once `start` has been failing for several seconds. */
+  readonly onRefusal?: (error: Error) => void;
+}
+
+export interface NodeAgentDependencies {
+  readonly nodeName: string;
+  readonly bus: Bus;
+  readonly runtime: ContainerRuntime;
+  readonly volumes: PodVolumes;
+  /** How probes and hooks reach pods: NetworkProbeTransport, or the simulated runtime itself. */
+  readonly transport: ProbeTransport;
+  readonly devices?: PodServices['devices'];
+  readonly isCountedOn?: PodServices['isCountedOn'];
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly turn: Turn;
+  readonly logger: Logger;
+  readonly dataStore: AgentState;
+  readonly heartbeats?: HeartbeatSchedule;
+  /**
+   * Simulated nodes only: recreates the pods that the control plane considers running, before any pod worker starts.
+   */
+  readonly resume?: (pods: readonly Pod[]) => {
+    readonly sandboxes: readonly Sandbox[];
+    readonly containers: readonly ContainerState[];
+  };
+  /** Absent for simulated nodes. */
+  readonly host?: HostAccess;
+  /** Loads the node's housekeeping. Absent for simulated nodes. */
+  readonly care?: LoadHousekeeping;
+  readonly options?: NodeAgentOptions;
+}

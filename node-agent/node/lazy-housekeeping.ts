@@ -1,0 +1,113 @@
+/** Loads the node's housekeeping lazily, so that it does not delay startup. */
+import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { ContainerRuntime } from '../containers/container-runtime.js';
+import type { Machine } from './machine.js';
+import type { HostAccess } from './node-streams.js';
+import type { PodWorker } from '../pod/pod-worker.js';
+
+/** What housekeeping needs from the agent. */
+export interface HousekeepingContext {
+  readonly nodeName: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly runtime: ContainerRuntime;
+  readonly machine: Machine;
+  readonly host?: HostAccess | undefined;
+  readonly pods: () => Iterable<PodWorker>;
+  /** Records an Event about the node. */
+  readonly event: (type: 'Normal' | 'Warning', reason: string, message: string) => void;
+}
+
+export interface Housekeeping {
+  /** Stops housekeeping. Pods keep running. */
+  stop(): void;
+  /** Runs one housekeeping pass and returns the delay until the next, in milliseconds. Never rejects. */
+  look(): Promise<number>;
+  /** Called after pods or their containers have been added or removed. Never rejects. */
+  follow(): Promise<void>;
+  /**
+   * Records an image pull. `isNew` means that no image had this name before. Rejects if the record cannot be persisted.
+   */
+  pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
+  /**
+   * Returns the hashes of credentials, one of which a pod needs to use a local image, or undefined if it needs none.
+   * Rejects if that cannot be determined.
+   */
+  neededFor(name: string, id: string): Promise<readonly string[] | undefined>;
+}
+
+export type LoadHousekeeping = (agent: HousekeepingContext) => Promise<Housekeeping>;
+
+/** Delays the first pass so that it does not compete with startup. */
+const FIRST_RUN_MS = 2_000;
+const SYNC_DELAY_MS = 500;
+/** The retry delay after the module failed to load. */
+const RETRY_MS = 60_000;
+
+export class LazyHousekeeping {
+  #housekeeping: Promise<Housekeeping> | undefined;
+  #timer: Timer | undefined;
+  #syncTimer: Timer | undefined;
+  #stopped = false;
+
+  constructor(
+    private readonly open: LoadHousekeeping,
+    private readonly agent: HousekeepingContext,
+  ) {}
+
+  start(): void {
+    this.#schedule(FIRST_RUN_MS);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+    this.#syncTimer?.cancel();
+    this.#housekeeping?.then((care) => care.stop()).catch(() => {});
+  }
+
+  /** Schedules a sync. Changes that happen together are batched. */
+  changed(): void {
+    if (this.#stopped) return;
+    this.#syncTimer ??= this.agent.clock.after(SYNC_DELAY_MS, () => {
+      this.#syncTimer = undefined;
+      this.#loaded()
+        .then((care) => care.follow())
+        .catch(() => {}); // The next pass logs the error.
+    });
+  }
+
+  async pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+    await (await this.#loaded()).pulled(name, id, isNew, by);
+  }
+
+  async neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
+    return (await this.#loaded()).neededFor(name, id);
+  }
+
+  /**
+   * Rejects if the module cannot be loaded. Pods wait for it, because an image's credentials must be verified before
+   * use.
+   */
+  #loaded(): Promise<Housekeeping> {
+    return (this.#housekeeping ??= this.open(this.agent).catch((error: Error) => {
+      this.#housekeeping = undefined;
+      throw error;
+    }));
+  }
+
+  #schedule(ms: number): void {
+    this.#timer = this.agent.clock.after(ms, () => void this.#run());
+  }
+
+  async #run(): Promise<void> {
+    const nextMs = await this.#loaded()
+      .then((care) => care.look())
+      .catch((error: Error) => {
+        this.agent.logger.warn({ error: error.message }, 'failed to run node housekeeping; will retry');
+        return RETRY_MS;
+      });
+    if (!this.#stopped) this.#schedule(nextMs);
+  }
+}

@@ -1,0 +1,37 @@
+/** Handles the requests that hosts send to the agent. */
+import type { Ask } from '../../bus/bus.js';
+import { BadRequestError, ServiceUnavailableError } from '../../schemas/errors.js';
+import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
+import type { PodVolumes } from '../volumes/pod-volumes.js';
+import type { DesiredState } from './desired-state.js';
+import type { NodeStreams } from './node-streams.js';
+
+interface RequestHandlers {
+  readonly desired: DesiredState;
+  readonly volumes: PodVolumes;
+  readonly streams: Pick<NodeStreams, 'usage'>;
+}
+
+/**
+ * Throws BadRequestError for an unknown method, and ServiceUnavailableError with the cause if the operation fails on
+ * the node.
+ */
+export async function handleNodeRequest({ method, message }: Ask, answerers: RequestHandlers): Promise<unknown> {
+  const { desired, volumes, streams } = answerers;
+  switch (method) {
+    case 'ping':
+      return { storeGeneration: desired.storeGeneration, revision: desired.revision };
+    case 'makeFolder':
+      return volumes.makeFolder(message as VolumeDirectory).catch(throwUnavailable);
+    case 'removeFolder':
+      return volumes.removeFolder(message as VolumeDirectory).catch(throwUnavailable);
+    case 'usage':
+      return streams.usage().catch(throwUnavailable);
+    default:
+      throw new BadRequestError(`the node agent does not support the request ${method}`);
+  }
+}
+
+function throwUnavailable(error: Error): never {
+  throw new ServiceUnavailableError(error.message);
+}

@@ -1,0 +1,78 @@
+/**
+ * Rejects pods that a node cannot run regardless of free resources, like the kubelet's admission and with its messages.
+ * Pure.
+ */
+import type { Pod } from '../../schemas/meta/object.js';
+import { appArmorOf } from '../pod/container-spec.js';
+import type { PodVerdict } from '../pod/pod-status.js';
+import { type Pressure, findPressureRejection } from './pressure.js';
+import { sysctlName } from '../pod/sysctl-name.js';
+
+/** The sysctls that Kubernetes considers safe. */
+const SAFE_SYSCTLS = new Set([
+  'kernel.shm_rmid_forced',
+  'net.ipv4.ip_local_port_range',
+  'net.ipv4.tcp_syncookies',
+  'net.ipv4.ping_group_range',
+  'net.ipv4.ip_unprivileged_port_start',
+  'net.ipv4.ip_local_reserved_ports',
+  'net.ipv4.tcp_keepalive_time',
+  'net.ipv4.tcp_fin_timeout',
+  'net.ipv4.tcp_keepalive_intvl',
+  'net.ipv4.tcp_keepalive_probes',
+  'net.ipv4.tcp_rmem',
+  'net.ipv4.tcp_wmem',
+]);
+
+const OS_LABEL = 'kubernetes.io/os';
+
+export interface NodeAdmissionState {
+  readonly hasAppArmor: boolean;
+  /** Sysctls allowed in addition to the safe ones: names, or prefixes that end in `*`. */
+  readonly unsafeSysctls: readonly string[];
+  readonly pressures: readonly Pressure[];
+  readonly isShuttingDown: boolean;
+}
+
+/** Returns why the pod is rejected, or undefined if it is admitted. */
+export function findRejection(pod: Pod, machine: NodeAdmissionState): PodVerdict | undefined {
+  if (machine.isShuttingDown)
+    return { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' };
+  const osLabel = pod.metadata.labels?.[OS_LABEL];
+  if (osLabel !== undefined && osLabel !== 'linux')
+    return {
+      reason: 'PodOSSelectorNodeLabelDoesNotMatch',
+      message: "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label",
+    };
+  const { os } = pod.spec;
+  if (os && os.name !== 'linux')
+    return { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" };
+  if (pod.spec.securityContext?.supplementalGroupsPolicy === 'Strict')
+    return {
+      reason: 'SupplementalGroupsPolicyNotSupported',
+      message: 'SupplementalGroupsPolicy=Strict is not supported in this node',
+    };
+  const sysctl = forbiddenSysctl(pod, machine);
+  if (sysctl) return { reason: 'SysctlForbidden', message: `forbidden sysctl: ${sysctl}` };
+  if (machine.hasAppArmor || !needsAppArmor(pod)) return findPressureRejection(machine.pressures, pod);
+  return { reason: 'AppArmor', message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host' };
+}
+
+function forbiddenSysctl({ spec }: Pod, { unsafeSysctls }: NodeAdmissionState): string | undefined {
+  for (const { name } of spec.securityContext?.sysctls ?? []) {
+    const plain = sysctlName(name);
+    const isAllowed = unsafeSysctls.some((allowed) =>
+      allowed.endsWith('*') ? plain.startsWith(allowed.slice(0, -1)) : plain === allowed,
+    );
+    if (!SAFE_SYSCTLS.has(plain) && !isAllowed) return `${JSON.stringify(plain)} not allowlisted`;
+    const shared = plain.startsWith('net.') ? spec.hostNetwork && 'Net' : spec.hostIPC && 'IPC';
+    if (shared) return `${JSON.stringify(plain)} not allowed with host ${shared} enabled`;
+  }
+  return undefined;
+}
+
+const needsAppArmor = (pod: Pod): boolean =>
+  [...(pod.spec.initContainers ?? []), ...pod.spec.containers].some((container) => {
+    const profile = appArmorOf(pod, container);
+    return profile !== undefined && profile.type !== 'Unconfined';
+  });

@@ -1,0 +1,126 @@
+/**
+ * Applies the control plane's pod messages in order. No pod is stopped before the control plane knows what runs on this
+ * node.
+ */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { DesiredPods, PodReport, ReportOutcome } from '../../schemas/messages/node-link.js';
+import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import type { Adoption } from './adoption.js';
+import { agentLimits } from '../agent-limits.js';
+import type { ChangedPods, DesiredState, Verdict } from './desired-state.js';
+import type { Machine } from './machine.js';
+import type { NodePods } from './node-pods.js';
+import type { Registration } from './registration.js';
+import type { StateSaver } from './state-saver.js';
+import type { StatusReporter } from './status-reporter.js';
+import type { UpLink } from './up-link.js';
+
+export interface PodSyncDependencies {
+  readonly incarnation: string;
+  readonly clock: Clock;
+  readonly link: UpLink;
+  readonly machine: Machine;
+  readonly adoption: Adoption;
+  readonly desired: DesiredState;
+  readonly saver: StateSaver;
+  readonly pods: NodePods;
+  readonly reporter: StatusReporter;
+  readonly registration: Registration;
+}
+
+export class PodSync {
+  /** The newest store generation seen in any message. */
+  #seenGeneration = 0;
+  /** The store generation for which all running pods have been reported. */
+  #reportedGeneration = 0;
+  #isReportingAll = false;
+  /** The number of report batches sent so far. */
+  #reports = 0;
+
+  constructor(private readonly parts: PodSyncDependencies) {}
+
+  /** Applies the known desired pods. At startup these are the saved ones, until the control plane sends newer ones. */
+  resume(): void {
+    this.#apply({ kind: 'obey', pods: [...this.parts.desired.pods.values()], removed: [] });
+  }
+
+  /**
+   * Applies a full list of pods. A higher store generation may have lost pods that run here, so all pods are reported
+   * again before any is stopped. `isAnswer` is true for the response to a registration.
+   */
+  replace(desired: DesiredPods, isAnswer = false): void {
+    const obey = () => {
+      const verdict = this.parts.desired.replace(desired);
+      if (isAnswer || verdict.kind === 'obey') this.#markSynced();
+      this.#apply(verdict);
+    };
+    const generation = desired.storeGeneration;
+    this.#seenGeneration = Math.max(this.#seenGeneration, generation);
+    const raised = generation > this.parts.desired.storeGeneration && generation > this.#reportedGeneration;
+    if (!raised || this.parts.pods.size === 0) return obey();
+    // Pods whose termination the store has forgotten are desired again. If other pods have taken their resources, they
+    // must be rejected first; otherwise the control plane's accounting would have no room for the others.
+    this.#apply({ kind: 'obey', pods: this.parts.desired.join(desired), removed: [] });
+    // Adopt the stored probe results, since the report is sent before the agent's own probes have any.
+    for (const { metadata, status } of desired.pods) this.parts.pods.get(metadata.uid)?.learn(status);
+    void this.#reportAll(generation);
+  }
+
+  change(changed: ChangedPods): void {
+    const verdict = this.parts.desired.change(changed);
+    if (verdict.kind === 'gap') void this.parts.registration.beat();
+    else this.#apply(verdict);
+  }
+
+  async report(message: { reports: PodReport[] }): Promise<{ outcomes: ReportOutcome[] }> {
+    const { desired, incarnation, link, saver } = this.parts;
+    const ends = message.reports.filter(({ status }) => isTerminalPhase(status.phase));
+    if (ends.length > 0) await this.#saveTerminal(ends);
+    const serial = { incarnation, number: ++this.#reports };
+    const answer = await link.ask('report', { ...message, serial, storeGeneration: this.#seenGeneration });
+    for (const [index, { uid, status }] of message.reports.entries()) {
+      if (answer.outcomes[index]?.kind !== 'ok' || !desired.told(uid, status)) continue;
+      if (isTerminalPhase(status.phase)) saver.saveSoon();
+      else saver.saveLater();
+    }
+    return answer;
+  }
+
+  /**
+   * Persists terminal statuses before they are reported. A pod reported as terminal gets replaced, and a restarted
+   * agent would otherwise run it alongside its replacement.
+   */
+  #saveTerminal(ends: readonly PodReport[]): Promise<void> {
+    const { desired, saver } = this.parts;
+    for (const { uid, status } of ends) desired.told(uid, status);
+    saver.saveSoon();
+    return saver.saved();
+  }
+
+  /**
+   * Reports all pods and then registers again. The reports may restore bindings that the store lost, so only the list
+   * received afterwards is applied.
+   */
+  async #reportAll(generation: number): Promise<void> {
+    if (this.#isReportingAll) return;
+    this.#isReportingAll = true;
+    const { clock, pods, registration, reporter } = this.parts;
+    const isTold = await reporter.reportAll(pods.all());
+    this.#isReportingAll = false;
+    if (isTold) this.#reportedGeneration = generation;
+    if (isTold || registration.isRegistered)
+      clock.after(isTold ? 0 : agentLimits.reconnectMs, () => void registration.register());
+  }
+
+  /** Called once the desired pods are known. Before that, any pod without a worker would look like an orphan. */
+  #markSynced(): void {
+    this.parts.adoption.answered();
+    if (this.parts.machine.connected) this.parts.pods.removeOrphans();
+  }
+
+  #apply(verdict: Verdict): void {
+    if (verdict.kind !== 'obey') return;
+    this.parts.saver.saveSoon();
+    if (this.parts.machine.connected) this.parts.pods.obey(verdict.pods, verdict.removed);
+  }
+}

@@ -1,0 +1,354 @@
+/**
+ * Runs one pod on this node as a level-based state machine. On every change it compares the spec with the observed
+ * state and executes the resulting plan. At most one task runs at a time per container, for the sandbox and for the
+ * volumes.
+ */
+import { findUnsupportedFields } from '../../schemas/kinds/pod/pod-unsupported-fields.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import type { Pod, PodStatus } from '../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import type { ContainerState, RuntimeEvent, Sandbox } from '../containers/container-runtime.js';
+import type { ProbeCount } from '../probes/probe-counts.js';
+import { ActiveDeadline } from './active-deadline.js';
+import { agentLimits } from '../agent-limits.js';
+import { PodTasks } from './pod-tasks.js';
+import { CurrentStatus } from './current-status.js';
+import { MountedVolumes, VOLUMES } from './mounted-volumes.js';
+import { PodContainers } from './pod-containers.js';
+import { PodTermination } from './pod-termination.js';
+import { graceSecondsOf } from './pod-facts.js';
+import { PodInspection } from './pod-inspection.js';
+import { type PodAction, planPod } from './pod-plan.js';
+import { PodSandbox } from './pod-sandbox.js';
+import type { PodServices } from './pod-services.js';
+import type { PodVerdict } from './pod-status.js';
+import { ResizeEvents } from './resize-events.js';
+import { resizeInProgress } from './resizing.js';
+
+export class PodWorker {
+  readonly uid: string;
+  readonly #services: PodServices;
+  readonly #tasks: PodTasks;
+  readonly #containers: PodContainers;
+  readonly #volumes: MountedVolumes;
+  readonly #sandbox: PodSandbox;
+  readonly #termination: PodTermination;
+  readonly #status: CurrentStatus;
+  readonly #inspection: PodInspection;
+  /** Created lazily, because few pods are resized. */
+  #resizes: ResizeEvents | undefined;
+  #pod: Pod;
+  /** The main containers have finished, so sidecars may stop too. */
+  hasFinished = false;
+  /** The worker has stopped, because the pod is gone or the agent is shutting down. */
+  closed = false;
+  #scheduled = false;
+  readonly #deadline: ActiveDeadline;
+
+  constructor(services: PodServices, pod: Pod) {
+    this.uid = pod.metadata.uid;
+    this.#services = services;
+    this.#pod = pod;
+    this.#tasks = new PodTasks({
+      clock: services.clock,
+      poke: () => this.poke(),
+      onFailed: (what, error) => this.#failed(what, error),
+    });
+    this.#containers = new PodContainers(services, this, this.#tasks);
+    this.#volumes = new MountedVolumes(services, this, this.#containers.record, this.#tasks);
+    this.#sandbox = new PodSandbox(services, this, this.#containers.record);
+    this.#termination = new PodTermination(services, this, this.#containers, this.#sandbox, this.#tasks);
+    this.#inspection = new PodInspection(this.#containers, this.#sandbox, this.#tasks);
+    this.#status = new CurrentStatus(services, this, this.#containers.record);
+    this.#deadline = new ActiveDeadline(services.clock, this.#status.startedAtMs, () => this.#deadlineExceeded());
+  }
+
+  get pod(): Pod {
+    return this.#pod;
+  }
+
+  get key(): string {
+    return `${this.#pod.metadata.namespace}/${this.#pod.metadata.name}`;
+  }
+
+  /** Whether the pod counts against the node's resources: it is neither rejected nor terminated. */
+  get holdsResources(): boolean {
+    return !this.#status.rejection && !this.stopped && !this.#status.isTerminal;
+  }
+
+  get sandbox(): Sandbox | undefined {
+    return this.#containers.record.sandbox;
+  }
+
+  /** All containers and the sandbox have stopped, and nothing will be started. */
+  get stopped(): boolean {
+    return this.#termination.stopped;
+  }
+
+  /** The monotonic time by which everything must have stopped. Undefined unless the pod is terminating. */
+  get deadlineMs(): number | undefined {
+    return this.#termination.deadlineMs;
+  }
+
+  /** The host path of each volume, by name. */
+  get volumePaths(): ReadonlyMap<string, string> {
+    return this.#containers.record.volumePaths;
+  }
+
+  get probeCounts(): Iterable<ProbeCount> {
+    return this.#containers.probeCounts;
+  }
+
+  /** Returns the current and the previous container with this name. */
+  container(name: string): { current: ContainerState; previous?: ContainerState } | undefined {
+    return this.#containers.record.containers.get(name);
+  }
+
+  get runningIds(): readonly string[] {
+    return this.#containers.record.runningIds;
+  }
+
+  /** Whether the pod still exists in the API, so that its status is worth reporting. */
+  get reportable(): boolean {
+    return !this.#termination.isRemoved && !this.closed;
+  }
+
+  waitingReason(name: string): string | undefined {
+    return this.#containers.record.waiting.get(name)?.reason;
+  }
+
+  /** Starts the worker. `found` holds the sandboxes and containers to adopt from an earlier agent. */
+  start(found?: { sandboxes: readonly Sandbox[]; containers: readonly ContainerState[]; isOld?: boolean }): void {
+    if (found) {
+      this.#sandbox.adopt(found.sandboxes);
+      this.#containers.adopt(found.containers);
+    }
+    if (found?.isOld) this.#inspection.all(found.containers);
+    const { status } = this.#pod;
+    if (status && isTerminalPhase(status.phase)) {
+      this.#status.beganEnded(status);
+      this.hasFinished = true;
+    }
+    if (!this.hasFinished) this.#deadline.set(this.#pod.spec.activeDeadlineSeconds);
+    if (!this.ending) this.#reportUnsupportedFields(this.#pod);
+    this.poke();
+  }
+
+  /** Records an Event for each unsupported field that `previous` did not have. */
+  #reportUnsupportedFields(pod: Pod, previous?: Pod): void {
+    const found = findUnsupportedFields(pod);
+    if (found.length === 0) return;
+    const reported = findUnsupportedFields(previous).map(({ path }) => path);
+    for (const { path, message, reason = 'UnsupportedField' } of found)
+      if (!reported.includes(path)) this.#services.event(pod, 'Warning', reason, `${message} (${path})`);
+  }
+
+  /** Fails the pod without starting it, because the node cannot run it. */
+  reject(verdict: PodVerdict): void {
+    this.#status.rejection = verdict;
+    this.#termination.stopped = true;
+    this.#services.event(this.#pod, 'Warning', verdict.reason, verdict.message);
+    this.poke();
+  }
+
+  /**
+   * Applies a newer version of the pod. If a resize does not fit, `pod` carries the previous resources and
+   * `pendingResize` the reason.
+   */
+  update(pod: Pod, pendingResize?: PodVerdict): void {
+    if (pod.metadata.generation !== this.#pod.metadata.generation) {
+      this.#tasks.releaseAll(); // What failed may succeed with the new spec.
+      this.#containers.forgiveCorrected(this.#pod, pod);
+    }
+    const { labels, annotations } = this.#pod.metadata;
+    this.#reportUnsupportedFields(pod, this.#pod);
+    this.#pod = pod;
+    this.#status.pendingResize = pendingResize;
+    this.#volumes.updated();
+    this.learn(pod.status);
+    // Downward API volumes contain them.
+    if (!deepEqual([labels, annotations], [pod.metadata.labels, pod.metadata.annotations])) this.#volumes.refresh();
+    if (isTerminalPhase(pod.status?.phase)) this.#markTerminal(pod.status!);
+    if (pod.metadata.deletionTimestamp) this.#termination.shorten(graceSecondsOf(pod));
+    if (!this.ending && !this.stopped) this.#deadline.set(pod.spec.activeDeadlineSeconds);
+    this.poke();
+  }
+
+  /** Passes on the status stored in the API, even before it is known whether the pod is still desired. */
+  learn(status: PodStatus | undefined): void {
+    if (!this.ending) this.#containers.learn(status);
+  }
+
+  /** A terminal pod never runs again, regardless of what an earlier agent left on the node. */
+  #markTerminal(status: PodStatus): void {
+    if (this.ending || this.#status.rejection) return;
+    this.#status.hasEnded(status);
+    this.#termination.shorten(graceSecondsOf(this.#pod));
+  }
+
+  /** Terminates a pod that no longer exists in the control plane. */
+  remove(): void {
+    if (this.#termination.isRemoved) return;
+    this.#termination.isRemoved = true;
+    this.#termination.shorten(Math.min(graceSecondsOf(this.#pod), agentLimits.forcedGraceSecondsMax));
+    this.poke();
+  }
+
+  /** Called when a ConfigMap or Secret that the pod references has changed. */
+  configChanged(): void {
+    this.#tasks.releaseAll();
+    this.#volumes.refresh();
+    this.poke();
+  }
+
+  onRuntimeEvent(event: RuntimeEvent): void {
+    if (!this.closed) this.#inspection.onEvent(event);
+  }
+
+  /** Reconciles with a recent listing from the runtime, after events may have been missed. */
+  resync(sandboxes: readonly Sandbox[], containers: readonly ContainerState[]): void {
+    if (!this.closed) this.#inspection.resync(sandboxes, containers);
+  }
+
+  /** Called when the API has accepted a status. */
+  reported(status: PodStatus): void {
+    if (this.#termination.reported(status)) this.poke();
+  }
+
+  /** Returns the current status. The object is the same as long as nothing has changed. */
+  status(): PodStatus {
+    return this.#status.get();
+  }
+
+  /** Stops watching and probing, and leaves containers running. */
+  close(): void {
+    this.closed = true;
+    this.#containers.close();
+    this.#volumes.stop();
+    this.#tasks.stop();
+    this.#deadline.cancel();
+  }
+
+  /** Schedules a reconciliation in a microtask. */
+  poke(): void {
+    if (this.#scheduled || this.closed) return;
+    this.#scheduled = true;
+    queueMicrotask(() => {
+      this.#scheduled = false;
+      if (!this.closed) this.#step();
+    });
+  }
+
+  /** The pod is terminating, so nothing more is started. */
+  get ending(): boolean {
+    return (
+      this.hasFinished ||
+      this.#termination.isRemoved ||
+      this.#status.verdict !== undefined ||
+      this.#pod.metadata.deletionTimestamp !== undefined
+    );
+  }
+
+  #step(): void {
+    if (this.#status.rejection) this.#termination.cleanUpIfUnwanted();
+    else if (this.ending) this.#stepTermination();
+    else this.#advance();
+    this.#services.changed(this);
+  }
+
+  #advance(): void {
+    if ((this.#pod.metadata.generation ?? 1) > 1) this.#reportResize();
+    const nowMs = this.#services.clock.monotonic();
+    const plan = planPod(this.#pod, this.#containers.record, (name, exitedMs) =>
+      this.#containers.backOff.waitAfter(name, exitedMs, nowMs),
+    );
+    if (plan.finished && this.#tasks.count === 0) {
+      this.hasFinished = true;
+      this.#termination.shorten(graceSecondsOf(this.#pod));
+      return this.#stepTermination();
+    }
+    for (const [name, wait] of plan.backingOff) {
+      if (!this.#tasks.isBusy(`container ${name}`)) this.#containers.tellBackOff(name, wait);
+    }
+    for (const action of plan.actions) this.#tasks.tryRun(keyOfAction(action), () => this.#act(action));
+  }
+
+  #reportResize(): void {
+    this.#resizes ??= new ResizeEvents((...event) => this.#services.event(this.#pod, ...event));
+    this.#resizes.look(this.#pod, this.#status.pendingResize, resizeInProgress(this.#pod, this.#containers.record));
+  }
+
+  #act(action: PodAction): Promise<void> {
+    if (action.kind === 'prepareVolumes') return this.#volumes.prepare();
+    if (action.kind === 'createSandbox') return this.#sandbox.create(action.attempt);
+    if (action.kind === 'resize') return this.#containers.resize(action.container, action.id);
+    if (action.kind === 'kill') return this.#containers.end(action.name, action.doom);
+    return this.#containers.start(action.container, action.containerKind, action.attempt);
+  }
+
+  #failed(what: string, error: Error): void {
+    this.#services.logger.debug({ pod: this.key, what, error: error.message }, 'pod task failed; will retry');
+  }
+
+  #deadlineExceeded(): void {
+    const message = 'Pod was active on the node longer than the specified deadline';
+    this.#fail('Normal', { reason: 'DeadlineExceeded', message }, graceSecondsOf(this.#pod));
+  }
+
+  /** Evicts the pod. It fails regardless of how its containers exit. */
+  evict(verdict: PodVerdict, graceSeconds: number): void {
+    if (this.ending) this.#termination.shorten(graceSeconds);
+    else this.#fail('Warning', verdict, graceSeconds);
+  }
+
+  /** Like `evict`, but records no Event. */
+  terminate(verdict: PodVerdict, graceSeconds: number): void {
+    if (this.ending) this.#termination.shorten(graceSeconds);
+    else this.#fail(undefined, verdict, graceSeconds);
+  }
+
+  /** Evicts the pod to make room for a critical pod. */
+  preempt(): void {
+    const message = 'Preempted in order to admit critical pod';
+    this.evict({ reason: 'Preempting', message, isDisruption: true }, graceSecondsOf(this.#pod));
+  }
+
+  /**
+   * Whether the pod's scratch volumes are gone. Only its logs and its containers' writable layers may remain on disk.
+   */
+  get hasLeftDisk(): boolean {
+    return this.#termination.hasLeftDisk;
+  }
+
+  /** Removes the containers, with their logs and writable layers, once the API has the pod's terminal status. */
+  removeRemains(): Promise<void> {
+    return this.#termination.removeRemains();
+  }
+
+  #fail(type: 'Normal' | 'Warning' | undefined, verdict: PodVerdict, graceSeconds: number): void {
+    if (this.ending) return;
+    this.#status.verdict = verdict;
+    if (type) this.#services.event(this.#pod, type, verdict.reason, verdict.message);
+    this.#termination.shorten(graceSeconds);
+    this.poke();
+  }
+
+  #stepTermination(): void {
+    this.#termination.step();
+    if (this.stopped) this.#deadline.cancel();
+  }
+
+  /** Called when nothing of the pod is left on the node. */
+  gone(): void {
+    this.close();
+    this.#services.gone(this);
+  }
+}
+
+function keyOfAction(action: PodAction): string {
+  if (action.kind === 'prepareVolumes') return VOLUMES;
+  if (action.kind === 'createSandbox') return 'sandbox';
+  // A separate key, so that a failing resize does not delay a restart.
+  if (action.kind === 'resize') return `resize ${action.container.name}`;
+  return `container ${action.kind === 'start' ? action.container.name : action.name}`;
+}

@@ -1,0 +1,384 @@
+/**
+ * The ResourceClient implementation. It runs each write through the matching admission plugins, sends it to the
+ * object's actor, and records the committed revisions.
+ */
+import { createdFieldsText } from '../../schemas/apply/created-fields.js';
+import { managedFieldsForCreate } from '../../schemas/apply/managers.js';
+import { AlreadyExistsError } from '../../schemas/errors.js';
+import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
+import { ask as limits } from '../../schemas/limits.js';
+import { cloneJson } from '../../schemas/meta/clone.js';
+import type { QuotaAccounting } from '../../schemas/messages/quota-accounting.js';
+import type { Bind, Create, Delete, Evict, Patch, Replace, Written } from '../../schemas/messages/resource.js';
+import { type KubeObject, keyOfObject, type ObjectKey } from '../../schemas/meta/object.js';
+import type { StoredObject } from '../../schemas/meta/stored-object.js';
+import { formatTime } from '../../schemas/meta/time.js';
+import { UnservedTypeError } from '../kinds/unserved-type-error.js';
+import type { ResourceCache } from '../views/resource-cache.js';
+import {
+  type Admission,
+  hasOnlyMutatingPlugins,
+  runMutatingStage,
+  runValidatingStage,
+  dropSkippablePlugins,
+  type MatchingPlugins,
+} from './admission.js';
+import { buildCreateFromApply, isObjectNotFound } from './apply-create.js';
+import { bindingMetadata, bindingOf } from './binding.js';
+import type { ClientDependencies } from './client-dependencies.js';
+import { evictPod, evictionOf } from './eviction.js';
+import { withName } from './generated-name.js';
+import { andThen } from './object-lookup.js';
+import { ObjectAsks, type RevisionsSeen } from './object-asks.js';
+import type { WriteOptions } from './admission-plugin.js';
+import {
+  type AskOptions,
+  type Asks,
+  type Draft,
+  type Originator,
+  ResourceClient,
+  type UnstoredWrite,
+} from './resource-client.js';
+import { changeWithRetry } from './change-with-retry.js';
+import { managersAfterAdmission, withManagers } from './admitted-managers.js';
+import { aboutKey, type Removal, type WriteAttributes, WritePipeline } from './write-pipeline.js';
+
+/** The identity with which plugins make reservations for a write. */
+const CLUSTER: Originator = { username: 'system:apiserver', groups: ['system:masters'], class: 'system' };
+
+export class ActorResourceClient extends ResourceClient {
+  readonly #asks: ObjectAsks;
+  readonly #admission: Admission;
+
+  constructor(
+    private readonly parts: ClientDependencies,
+    private readonly originator: Originator,
+    private readonly seen?: RevisionsSeen,
+  ) {
+    super();
+    this.#asks = new ObjectAsks(parts, originator.class, seen);
+    this.#admission = parts.admission.of(originator);
+  }
+
+  as(originator: Originator, seen?: RevisionsSeen): ActorResourceClient {
+    return new ActorResourceClient(this.parts, originator, seen);
+  }
+
+  by(way: (asks: Asks) => Asks, version?: ClientDependencies['version']): ActorResourceClient {
+    const { directory } = this.parts;
+    return new ActorResourceClient({ ...this.parts, directory: way(directory), version }, this.originator, this.seen);
+  }
+
+  async create(type: string, draft: Draft, options: AskOptions & Omit<Create, 'object'> = {}): Promise<Written> {
+    const { guards, random } = this.parts;
+    const definition = this.#kind(type);
+    const lookers = this.#pluginsFor(definition, 'CREATE', '');
+    // The actor modifies the object in place. A user's object is freshly decoded, but a controller's may share
+    // templates with stored objects.
+    const object = (this.originator.class === 'system' ? cloneJson(draft) : draft) as KubeObject;
+    const isCompleted = lookers !== undefined && lookers.change.length + lookers.complete.length > 0;
+    const ownFields = isCompleted ? ownFieldsOf(object, definition, options.ownFields) : options.ownFields;
+    // A user may submit a copy with another object's UID. Internal components rely on the UID that they set.
+    if (this.originator.class === 'user' || !object.metadata.uid) object.metadata.uid = random.uuid();
+    const namespace = guards.namespaceUid(definition, object, this.#mayProvide(options));
+    // All fields are listed, so that every Create has the same V8 shape. Creates are a busy cluster's most frequent
+    // write.
+    const message: Create = {
+      object,
+      namespaceUid: namespace instanceof Promise ? await namespace : namespace,
+      definitionUid: guards.definitionUid(definition, object),
+      dryRun: options.dryRun,
+      fieldValidation: options.fieldValidation,
+      fieldManager: options.fieldManager ?? this.originator.fieldManager,
+      ownFields,
+      isApplied: options.isApplied,
+      isBrief: options.isBrief,
+    };
+    return lookers
+      ? this.#createAdmitted(definition, lookers, message, options)
+      : this.#createNamed(type, message, options);
+  }
+
+  #createNamed(type: string, message: Create, options: AskOptions): Promise<Written> {
+    return withName(message.object, this.parts.random, (object) =>
+      this.#asks.write(type, keyOfObject(object), 'create', withObject(message, object), options),
+    );
+  }
+
+  #createAdmitted(
+    definition: KindDefinition,
+    lookers: MatchingPlugins,
+    sent: Create,
+    options: AskOptions,
+  ): Written | Promise<Written> {
+    const write = this.#factsOf(definition, keyOfObject(sent.object), 'CREATE', '', sent);
+    const managers = lookers.hasForeign && lookers.change.length > 0 ? this.#managersOf(definition, sent) : undefined;
+    const shown = managers === undefined ? sent.object : withManagers(sent.object, managers);
+    return andThen(runMutatingStage(lookers, { ...write, object: shown }), (object = shown) => {
+      const message = managers === undefined ? sent : { ...sent, managers: managersAfterAdmission(object, managers) };
+      const left = hasOnlyMutatingPlugins(lookers) ? lookers : dropSkippablePlugins(lookers, { ...write, object });
+      if (hasOnlyMutatingPlugins(left)) return this.#createNamed(definition.type, withObject(message, object), options);
+      const pipeline = this.#pipeline(options);
+      return withName(object, this.parts.random, (named) =>
+        pipeline.create({ ...write, key: keyOfObject(named) }, left, withObject(message, named)),
+      );
+    });
+  }
+
+  /** Computes the managedFields that the new object would get. */
+  #managersOf(definition: KindDefinition, message: Create): string {
+    const { object } = message;
+    const time = formatTime(this.parts.clock.now());
+    return managedFieldsForCreate(object, message, object.metadata['managedFields'], definition, time);
+  }
+
+  async replace(
+    type: string,
+    object: KubeObject,
+    options: AskOptions & Partial<Omit<Replace, 'object'>> = {},
+  ): Promise<Written> {
+    const { uid, resourceVersion } = object.metadata;
+    const { askId: _, budgetMs: __, createUid, whyNoCreation, ...given } = options;
+    const { fieldManager } = this.originator;
+    const message: Replace = { object, target: '', preconditions: { uid, resourceVersion }, fieldManager, ...given };
+    const definition = this.#kind(type);
+    const key = keyOfObject(object);
+    if (!createUid) return this.#change(definition, key, { method: 'replace', message }, options);
+    const isSeen = this.#pluginsFor(definition, 'UPDATE', '') ?? this.#pluginsFor(definition, 'CREATE', '');
+    if (!isSeen && !whyNoCreation) {
+      const { guards } = this.parts;
+      const namespaceUid = await guards.namespaceUid(definition, object, this.#mayProvide(message));
+      return this.#asks.write(type, key, 'replace', { ...message, createUid, namespaceUid }, options);
+    }
+    try {
+      return await this.#change(definition, key, { method: 'replace', message }, options);
+    } catch (error) {
+      if (!isObjectNotFound(error, definition, key)) throw error;
+      if (whyNoCreation) throw whyNoCreation;
+      const { dryRun, fieldValidation } = message;
+      const draft = { ...object, metadata: { ...object.metadata, uid: createUid } };
+      return this.create(type, draft, { ...options, fieldManager: message.fieldManager, dryRun, fieldValidation });
+    }
+  }
+
+  patch(
+    type: string,
+    key: ObjectKey,
+    patch: Omit<Patch, 'preconditions'> & Partial<Pick<Patch, 'preconditions'>>,
+    options: AskOptions = {},
+  ): Promise<Written> {
+    const message: Patch = { preconditions: {}, fieldManager: this.originator.fieldManager, ...patch };
+    const definition = this.#kind(type);
+    // A precondition refers to an existing object. Creating one instead would undo a deletion that has just happened.
+    const mayCreate = !message.preconditions.uid && !message.preconditions.resourceVersion;
+    return message.patchType === 'apply' && message.target === '' && mayCreate
+      ? this.#apply(definition, key, message, options)
+      : this.#change(definition, key, { method: 'patch', message }, options);
+  }
+
+  #change(
+    definition: KindDefinition,
+    key: ObjectKey,
+    change:
+      | { readonly method: 'replace'; readonly message: Replace }
+      | { readonly method: 'patch'; readonly message: Patch },
+    options: AskOptions,
+  ): Promise<Written> {
+    const { target } = change.message;
+    const lookers = this.#pluginsFor(definition, 'UPDATE', target);
+    if (!lookers) return this.#asks.write(definition.type, key, change.method, change.message, options);
+    const write = this.#factsOf(definition, key, 'UPDATE', target, change.message);
+    return this.#pipeline(options).update(write, lookers, change);
+  }
+
+  /**
+   * Patches the object, or creates it if it does not exist. A cache miss is confirmed with a refresh, because a partial
+   * configuration may be invalid as a new object. If the object appears or disappears meanwhile, the other action is
+   * tried.
+   */
+  async #apply(definition: KindDefinition, key: ObjectKey, message: Patch, options: AskOptions): Promise<Written> {
+    const cache = this.#cacheOf(definition.type) ?? (await this.parts.caches.of(definition.type));
+    if (!cache.get(key)) await cache.fresh();
+    let isThere = cache.get(key) !== undefined;
+    for (let tries = 1; ; tries++) {
+      try {
+        if (isThere) return await this.#change(definition, key, { method: 'patch', message }, options);
+        if (options.whyNoCreation) throw options.whyNoCreation;
+        const { object, ...write } = buildCreateFromApply(message, definition);
+        return await this.create(definition.type, object, { budgetMs: options.budgetMs, ...write });
+      } catch (error) {
+        const isOther = isThere ? isObjectNotFound(error, definition, key) : error instanceof AlreadyExistsError;
+        if (!isOther || tries >= limits.conflictTriesMax) throw error;
+        isThere = !isThere;
+      }
+    }
+  }
+
+  delete(type: string, key: ObjectKey, wish: Partial<Delete> = {}, options: AskOptions = {}): Promise<Written> {
+    return this.#remove(type, key, { method: 'delete', message: { preconditions: {}, ...wish } }, options);
+  }
+
+  evict(key: ObjectKey, message: Evict, options: AskOptions = {}): Promise<Written> {
+    return this.#remove('pods', key, { method: 'evict', message }, options);
+  }
+
+  #remove(type: string, key: ObjectKey, removal: Removal, options: AskOptions): Promise<Written> {
+    const definition = this.#kind(type);
+    const lookers = options.isExpiry ? undefined : this.#pluginsFor(definition, 'DELETE', '');
+    if (!lookers) return this.#asks.write(type, key, removal.method, removal.message, options);
+    const write = this.#factsOf(definition, key, 'DELETE', '', removal.message);
+    return this.#pipeline(options).remove({ ...write, isUnnamed: options.isUnnamed }, lookers, removal);
+  }
+
+  async evictWithinBudgets(key: ObjectKey, message: Evict, eviction = evictionOf(key, message)): Promise<Written> {
+    const definition = this.#kind('pods');
+    const write = this.#factsOf(definition, key, 'CREATE', 'eviction', message);
+    const lookers = this.#pluginsFor(definition, 'CREATE', 'eviction');
+    const send = (next: Evict) => this.#asks.write('pods', key, 'evict', next, {});
+    if (!lookers) return send(message);
+    const object = await this.#admitted(write, lookers, eviction);
+    const readPod = () => this.#asks.readSeen('pods', key);
+    return evictPod({ ...write, object }, lookers, message, { cluster: this.as(CLUSTER), readPod, send });
+  }
+
+  async bind(key: ObjectKey, message: Bind, options: AskOptions = {}): Promise<Written> {
+    const definition = this.#kind('pods');
+    const lookers = message.isAdmitted ? undefined : this.#pluginsFor(definition, 'CREATE', 'binding');
+    const write = { ...message, isBrief: true };
+    if (!lookers) return this.#asks.write('pods', key, 'bind', write, options);
+    const facts = this.#factsOf(definition, key, 'CREATE', 'binding');
+    const binding = await this.#admitted(facts, lookers, bindingOf(key, message));
+    return this.#asks.write('pods', key, 'bind', { ...write, ...bindingMetadata(binding) }, options);
+  }
+
+  account(quota: ObjectKey, message: QuotaAccounting): Promise<Written> {
+    return this.#asks.write(resourceQuota.type, quota, 'account', message, {});
+  }
+
+  async admit({ definition, key, operation, subresource, object, dryRun }: UnstoredWrite): Promise<KubeObject> {
+    const lookers = this.#pluginsFor(definition, operation, subresource);
+    if (!lookers) return object;
+    return this.#admitted(this.#factsOf(definition, key, operation, subresource, { dryRun }), lookers, object);
+  }
+
+  /** Runs the mutating and validating stages for an object that is not stored itself. */
+  async #admitted(write: WriteAttributes, lookers: MatchingPlugins, sent: KubeObject): Promise<KubeObject> {
+    const object = (await runMutatingStage(lookers, { ...write, object: sent })) ?? sent;
+    await runValidatingStage(lookers, { ...write, object });
+    return object;
+  }
+
+  read(type: string, key: ObjectKey, options: AskOptions = {}): Promise<StoredObject | undefined> {
+    return this.#asks.read(type, key, options);
+  }
+
+  updateStatus<T extends KubeObject>(
+    type: string,
+    key: ObjectKey,
+    uid: string,
+    change: (object: T) => T['status'] | undefined,
+  ): Promise<Written | undefined> {
+    const changed = (object: T) => {
+      const status = change(object);
+      return status === undefined ? undefined : { ...object, status };
+    };
+    return this.#updateWithRetry<T>(type, key, uid, changed, (object) => this.#replaceStatus(type, object));
+  }
+
+  /** Sends only the metadata and the status. */
+  #replaceStatus(type: string, { kind, apiVersion, metadata, status }: KubeObject): Promise<Written> {
+    const object = { kind, apiVersion, metadata, status };
+    return this.replace(type, object, { target: 'status', isStatusAlone: true, isBrief: true });
+  }
+
+  update<T extends KubeObject>(
+    type: string,
+    key: ObjectKey,
+    uid: string,
+    change: (object: T) => T | undefined,
+  ): Promise<Written | undefined> {
+    return this.#updateWithRetry(type, key, uid, change, (object) => this.replace(type, object));
+  }
+
+  #updateWithRetry<T extends KubeObject>(
+    type: string,
+    key: ObjectKey,
+    uid: string,
+    change: (object: T) => T | undefined,
+    send: (object: T) => Promise<Written>,
+  ): Promise<Written | undefined> {
+    const cached = this.#cacheOf(type)?.get(key)?.object;
+    const read = async () => (await this.read(type, key))?.object;
+    const about = aboutKey(this.#kind(type), key);
+    return changeWithRetry({ cached, read, about, uid }, change, send);
+  }
+
+  /** Whether the namespace may be auto-provisioned. A late write by a controller must not recreate a deleted one. */
+  #mayProvide({ dryRun }: Pick<Create, 'dryRun'>): boolean {
+    return this.originator.class === 'user' && !dryRun;
+  }
+
+  #pluginsFor(
+    definition: KindDefinition,
+    operation: WriteAttributes['operation'],
+    subresource: string,
+  ): MatchingPlugins | undefined {
+    return this.#admission.lookersAt(definition, operation, subresource);
+  }
+
+  #factsOf(
+    definition: KindDefinition,
+    key: ObjectKey,
+    operation: WriteAttributes['operation'],
+    subresource: string,
+    options: WriteOptions & { readonly dryRun?: boolean | undefined } = {},
+  ): WriteAttributes {
+    const { originator } = this;
+    const { dryRun = false } = options;
+    const { warnings = [] } = originator;
+    const id = this.parts.random.uuid();
+    return { id, definition, key, operation, subresource, originator, dryRun, options, warnings };
+  }
+
+  /** Only the first ask gets the caller's ID. A retry is a different request and must not get the first one's reply. */
+  #pipeline({ askId, budgetMs }: AskOptions): WritePipeline {
+    let id = askId;
+    return new WritePipeline({
+      rules: this.parts.rules,
+      cluster: () => this.as(CLUSTER),
+      current: async (type, key, isFresh) =>
+        (isFresh ? undefined : this.#cacheOf(type)?.get(key)) ?? this.#asks.readSeen(type, key),
+      send: (type, key, { method, message }) => {
+        const options = { askId: id, budgetMs };
+        id = undefined;
+        return this.#asks.write(type, key, method, message, options);
+      },
+    });
+  }
+
+  #cacheOf(type: string): ResourceCache | undefined {
+    const { version, caches } = this.parts;
+    return version?.definition.type === type ? version.cache : caches.loaded(type);
+  }
+
+  #kind(type: string): KindDefinition {
+    const { version, kindByType } = this.parts;
+    const definition = version?.definition.type === type ? version.definition : kindByType(type);
+    if (!definition) throw new UnservedTypeError(type);
+    return definition;
+  }
+}
+
+/** Usually returns the same message, because objects are mutated and named in place if possible. */
+const withObject = (message: Create, object: KubeObject): Create =>
+  object === message.object ? message : { ...message, object };
+
+/**
+ * Computes the creator's managed fields before admission adds any. First applies the defaults, which admission must see
+ * and which belong to the creator unless `known` lists its fields.
+ */
+function ownFieldsOf(object: KubeObject, definition: KindDefinition, known: string | undefined): string {
+  definition.applyDefaults(object);
+  return known ?? createdFieldsText(object, definition);
+}

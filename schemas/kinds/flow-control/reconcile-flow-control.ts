@@ -1,0 +1,39 @@
+/** Updates the default FlowSchemas and priority levels to this version's specs, unless a user has customized them. */
+import { deepEqual } from '../../meta/deep-equal.js';
+import type { KubeObject } from '../../meta/object.js';
+import { AUTO_UPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from './flow-control-objects.js';
+
+interface Expected {
+  readonly metadata: { readonly name?: string };
+  readonly [field: string]: unknown;
+}
+
+/** The strings that Go's `strconv.ParseBool` accepts. */
+const BOOLEANS: ReadonlyMap<string | undefined, boolean> = new Map([
+  ...['1', 't', 'T', 'TRUE', 'true', 'True'].map((text) => [text, true] as const),
+  ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((text) => [text, false] as const),
+]);
+
+const isMandatory = ({ kind, metadata }: KubeObject): boolean =>
+  (kind === 'FlowSchema' ? MANDATORY_SCHEMAS : MANDATORY_LEVELS).some((one) => one.metadata.name === metadata.name);
+
+/**
+ * Returns `existing` with the spec of `expected`, unless its auto-update annotation is `false`, or it has no such
+ * annotation and was modified. Returns `existing` itself if it is up to date or is not a flow control object.
+ */
+export function reconcileFlowControlObject(existing: KubeObject, expected: Expected): KubeObject {
+  if (!existing.apiVersion.startsWith('flowcontrol.apiserver.k8s.io/')) return existing;
+  const { metadata } = existing;
+  const said = BOOLEANS.get(metadata.annotations?.[AUTO_UPDATE]);
+  const isKept = isMandatory(existing) || (said ?? metadata.generation === 1);
+  const spec = isKept ? wantedSpec(existing, expected) : existing['spec'];
+  if (said === isKept && deepEqual(spec, existing['spec'])) return existing;
+  const annotations = { ...metadata.annotations, [AUTO_UPDATE]: String(isKept) };
+  return { ...existing, metadata: { ...metadata, annotations }, spec };
+}
+
+/** Preserves the user's `spec.exempt` on the exempt level. */
+function wantedSpec({ spec }: KubeObject, expected: Expected): unknown {
+  const { spec: wanted, metadata } = expected;
+  return metadata.name === 'exempt' && spec?.exempt ? { ...(wanted as object), exempt: spec.exempt } : wanted;
+}

@@ -1,0 +1,210 @@
+import test from 'ava';
+import { DefaultClassController } from '../../../../../actors/controllers/storage/default-class-controller.js';
+import { DirectoryProvisioner } from '../../../../../actors/controllers/storage/directory-provisioner.js';
+import { NodeUnavailableError } from '../../../../../runtime/reconcile/node-directories.js';
+import { ServiceUnavailableError } from '../../../../../schemas/errors.js';
+import { builtInStorageClass } from '../../../../../schemas/kinds/storage/directory-volumes.js';
+import type { VolumeDirectory } from '../../../../../schemas/messages/node-link.js';
+import { Stage } from '../fakes.js';
+
+const [VOLUMES, CLAIMS, CLASSES] = [
+  'persistentvolumes',
+  'persistentvolumeclaims',
+  'storageclasses.storage.k8s.io',
+] as const;
+const SELECTED = 'volume.kubernetes.io/selected-node';
+const PROTECTION = 'kubernetes.io/pv-protection';
+
+const aClaim = (spec: object = {}, annotations: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  metadata: {
+    name: 'data',
+    namespace: 'shop',
+    annotations: {
+      'volume.kubernetes.io/storage-provisioner': 'troupe.dev/folder',
+      [SELECTED]: 'node-1',
+      ...annotations,
+    },
+  },
+  spec: {
+    accessModes: ['ReadWriteOnce'],
+    resources: { requests: { storage: '5Gi' } },
+    volumeMode: 'Filesystem',
+    storageClassName: 'standard',
+    ...spec,
+  },
+  status: { phase: 'Pending' },
+});
+
+const aNode = (ready: string) => ({
+  apiVersion: 'v1',
+  kind: 'Node',
+  metadata: { name: 'node-1', labels: { 'kubernetes.io/hostname': 'machine-1' } },
+  status: { conditions: [{ type: 'Ready', status: ready }] },
+});
+
+async function start() {
+  const stage = new Stage();
+  const asked: string[] = [];
+  const machine = { refuse: undefined as Error | undefined };
+  const answer = (what: string, node: string, { namespace, claim, volume }: VolumeDirectory) => {
+    asked.push(`${what} ${namespace}/${claim} ${volume} on ${node}`);
+    if (machine.refuse) throw machine.refuse;
+  };
+  const controller = new DirectoryProvisioner({
+    async make(node, folder) {
+      answer('make', node, folder);
+      return '/disk/folder';
+    },
+    async remove(node, folder) {
+      answer('remove', node, folder);
+    },
+  });
+  stage.store.put(CLASSES, builtInStorageClass(true));
+  stage.store.put('nodes', aNode('True'));
+  await stage.start(controller);
+  const run = async () => {
+    await stage.run(controller);
+    if (stage.errors.length > 0) throw stage.errors[0];
+    return asked.splice(0);
+  };
+  const volume = () => stage.get(VOLUMES, undefined, 'pvc-uid-data');
+  return { stage, run, machine, volume };
+}
+
+test('a claim gets a folder of the chosen node as a volume of its own, which only that node reaches', async (t) => {
+  const { stage, run, volume } = await start();
+  stage.store.put(CLAIMS, aClaim());
+  t.deepEqual(await run(), ['make shop/data pvc-uid-data on node-1']);
+  const { metadata, spec } = volume();
+  t.deepEqual(metadata.annotations, {
+    'pv.kubernetes.io/provisioned-by': 'troupe.dev/folder',
+    'volume.troupe.dev/nodes': 'node-1',
+  });
+  t.deepEqual(spec, {
+    capacity: { storage: '5Gi' },
+    accessModes: ['ReadWriteOnce'],
+    volumeMode: 'Filesystem',
+    persistentVolumeReclaimPolicy: 'Delete',
+    storageClassName: 'standard',
+    claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: 'shop', name: 'data', uid: 'uid-data' },
+    local: { path: '/disk/folder' },
+    nodeAffinity: {
+      required: {
+        nodeSelectorTerms: [
+          { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['machine-1'] }] },
+        ],
+      },
+    },
+  });
+  t.deepEqual(stage.messages, ['ProvisioningSucceeded: Successfully provisioned volume pvc-uid-data']);
+  t.deepEqual(await run(), []);
+});
+
+test('claims that a folder can not serve keep waiting, and are told why', async (t) => {
+  const cases: [object, RegExp][] = [
+    [aClaim({ accessModes: ['ReadWriteOnce', 'ReadOnlyMany'] }), /can't be ReadOnlyMany/],
+    [aClaim({ volumeMode: 'Block' }), /not a block device/],
+    [aClaim({ dataSource: { kind: 'PersistentVolumeClaim', name: 'old' } }), /data sources are not supported/],
+    [aClaim({ selector: { matchLabels: { disk: 'fast' } } }), /claim Selector is not supported/],
+  ];
+  for (const [claim, why] of cases) {
+    const { stage, run } = await start();
+    stage.store.put(CLAIMS, claim);
+    t.deepEqual(await run(), []);
+    t.regex(stage.messages.join(), why);
+  }
+});
+
+test('a claim waits in silence until a node is chosen, unless its class has nobody choose', async (t) => {
+  for (const volumeBindingMode of ['WaitForFirstConsumer', 'Immediate']) {
+    const { stage, run } = await start();
+    stage.store.put(CLASSES, { ...builtInStorageClass(true), volumeBindingMode });
+    stage.store.put(CLAIMS, aClaim({}, { [SELECTED]: undefined }));
+    t.deepEqual(await run(), []);
+    t.is(stage.messages.length, volumeBindingMode === 'Immediate' ? 1 : 0);
+  }
+});
+
+test('a node that can make no folder is left to the scheduler, and one whose agent only starts is asked again', async (t) => {
+  const cases: [string, Error, boolean][] = [
+    ['True', new ServiceUnavailableError('ENOSPC: no space left on device'), true],
+    ['True', new NodeUnavailableError('nobody answers'), false],
+    ['Unknown', new NodeUnavailableError('nobody answers'), true],
+  ];
+  for (const [ready, error, isLeft] of cases) {
+    const { stage, run, machine } = await start();
+    stage.store.put('nodes', aNode(ready));
+    machine.refuse = error;
+    stage.store.put(CLAIMS, aClaim());
+    t.is((await run()).length, 1);
+    t.is(stage.get(CLAIMS, 'shop', 'data').metadata.annotations[SELECTED], isLeft ? undefined : 'node-1');
+    t.is(stage.messages.join().includes(error.message), isLeft);
+  }
+});
+
+test('a released volume goes after its folder; one that is retained keeps the folder, also when it is deleted', async (t) => {
+  const { stage, run, volume } = await start();
+  const released = async (policy: string) => {
+    stage.store.put(CLAIMS, aClaim());
+    await run();
+    const { metadata, spec, ...made } = volume();
+    const finalizers = [...metadata.finalizers, PROTECTION];
+    stage.store.remove(CLAIMS, 'shop/data');
+    stage.store.put(VOLUMES, {
+      ...made,
+      metadata: { ...metadata, finalizers },
+      spec: { ...spec, persistentVolumeReclaimPolicy: policy },
+      status: { phase: 'Released' },
+    });
+  };
+  await released('Delete');
+  t.deepEqual(await run(), ['remove shop/data pvc-uid-data on node-1']);
+  t.deepEqual(volume().metadata.finalizers, [PROTECTION]);
+  stage.store.remove(VOLUMES, 'pvc-uid-data');
+
+  await released('Retain');
+  t.deepEqual(await run(), []);
+  t.is(volume().metadata.deletionTimestamp, undefined);
+  await stage.client.delete(VOLUMES, 'pvc-uid-data');
+  t.deepEqual(await run(), []);
+  t.deepEqual(volume().metadata.finalizers, [PROTECTION]);
+});
+
+test('a volume of a node that is away waits for it; where the node is gone for good, the volume goes without', async (t) => {
+  const { stage, run, machine, volume } = await start();
+  stage.store.put(CLAIMS, aClaim());
+  await run();
+  stage.store.remove(CLAIMS, 'shop/data');
+  stage.store.put(VOLUMES, { ...volume(), status: { phase: 'Released' } });
+  machine.refuse = new NodeUnavailableError('node "node-1" does not answer');
+  await run();
+  t.truthy(volume().metadata.deletionTimestamp);
+  t.true(stage.messages.includes('VolumeFailedDelete: node "node-1" does not answer'));
+  stage.store.remove('nodes', 'node-1');
+  stage.store.put(VOLUMES, volume());
+  await run();
+  t.is(volume(), undefined);
+});
+
+test('the class is made once in the life of a cluster, and is no default beside one of the user', async (t) => {
+  const begin = async (records: Map<string, Uint8Array>, ...classes: object[]) => {
+    const stage = new Stage();
+    for (const each of classes) stage.store.put(CLASSES, each);
+    const controller = new DefaultClassController({
+      getRecord: async (name) => records.get(name),
+      keepRecord: async (name, bytes) => records.set(name, bytes).get(name)!,
+    });
+    await stage.start(controller);
+    await stage.run(controller);
+    return stage.get(CLASSES, undefined, 'standard');
+  };
+  const records = new Map<string, Uint8Array>();
+  t.deepEqual((await begin(records)).metadata.annotations, { 'storageclass.kubernetes.io/is-default-class': 'true' });
+  t.is(await begin(records), undefined);
+
+  const own = builtInStorageClass(true);
+  const made = await begin(new Map(), { ...own, metadata: { ...own.metadata, name: 'fast' } });
+  t.is(made.metadata.annotations, undefined);
+});

@@ -1,0 +1,58 @@
+import test from 'ava';
+import { bindUntilKnown } from '../../../../actors/scheduler/bidding/binder.js';
+import { Evictions } from '../../../../actors/scheduler/preemption/evictions.js';
+import type { AskOptions, ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import { RejectedAsks } from '../../../../runtime/host/ask-records.js';
+import { TimeoutError, ServiceUnavailableError } from '../../../../schemas/errors.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+const binding = { key: 'default/web', uid: 'u', node: 'n1', guards: [] };
+
+/** `answers` come one after the other from a host that remembers what it refused; then the pod is bound, or evicted. */
+function aHost(answers: Error[]) {
+  const clock = new ManualClock();
+  const refused = new RejectedAsks(clock);
+  const ids: string[] = [];
+  const answer = async (_key: string, _message: unknown, { askId = '' }: AskOptions) => {
+    ids.push(askId);
+    const error = refused.refusal(askId) ?? answers.shift();
+    if (!error) return { stored: { resourceVersion: '7' } };
+    refused.note(askId, error);
+    throw error;
+  };
+  return { clock, ids, client: { bind: answer, evict: answer } as unknown as ResourceClient };
+}
+
+function start(answers: Error[]) {
+  const { clock, ids, client } = aHost(answers);
+  let count = 0;
+  const fate = bindUntilKnown(client, clock, binding, () => `${++count}`, new AbortController().signal);
+  return { clock, ids, fate };
+}
+
+test('a pod is bound soon after the store is back, though its host remembers what it refused', async (t) => {
+  const { clock, fate, ids } = start([new ServiceUnavailableError('the store is away')]);
+  await clock.advance(1_000);
+  t.is(ids.length, 2);
+  t.like(await fate, { kind: 'bound' });
+});
+
+test('an ask of which nobody knows what became of it is repeated as the same', async (t) => {
+  const { clock, fate, ids } = start([new TimeoutError('no answer in time')]);
+  await clock.advance(1_000);
+  t.like(await fate, { kind: 'bound' });
+  t.deepEqual(ids, ['1', '1']);
+});
+
+test('a victim is asked to go soon after the store is back', async (t) => {
+  const { clock, ids, client } = aHost([new ServiceUnavailableError('the store is away')]);
+  const told = Promise.withResolvers<void>();
+  const self = { client, clock, random: { next: () => ids.length }, events: { record: () => told.resolve() } };
+  const bound = { reached: async () => {} };
+  const evictions = new Evictions(self as never, bound as never, new AbortController().signal);
+  const preemptor = { uid: 'p', request: { profile: 'default-scheduler' } };
+  evictions.start(preemptor as never, 'n1', [{ key: 'default/v', uid: 'v', priority: 0 } as never]);
+  await clock.advance(1_000);
+  t.is(ids.length, 2);
+  await told.promise;
+});

@@ -1,0 +1,70 @@
+import test from 'ava';
+import { watchObjects, watchPresence } from '../../../admission/derived-value.js';
+import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
+import { FakeCache } from '../gateway/fakes.js';
+
+const aMap = (name: string, labels = {}) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name, namespace: 'default', uid: name, resourceVersion: '1', creationTimestamp: '', labels },
+});
+
+/** The store is away for the first `failures` loads. */
+function aStore(failures = 0) {
+  const cache = new FakeCache();
+  let tries = 0;
+  let isLoaded = false;
+  const caches: Pick<ResourceCaches, 'of' | 'loaded'> = {
+    async of() {
+      if (++tries <= failures) throw new Error('away');
+      isLoaded = true;
+      return cache;
+    },
+    loaded: () => (isLoaded ? cache : undefined),
+  };
+  return { cache, caches: caches as ResourceCaches };
+}
+
+const nextTurn = () => new Promise(setImmediate);
+
+test('objects are at hand once somebody has asked, and follow what changes', async (t) => {
+  const { cache, caches } = aStore();
+  cache.put(aMap('a'));
+  const all = watchObjects(caches, 'configmaps');
+  let told = 0;
+  all.onChange(() => told++);
+  t.is(all.known, undefined);
+  await nextTurn();
+  t.deepEqual([all.known?.length, told], [1, 1]);
+  cache.put(aMap('b'));
+  t.deepEqual([all.known?.length, told], [2, 2]);
+});
+
+test('presence changes with the first and the last object that is meant', async (t) => {
+  const { cache, caches } = aStore();
+  const some = watchPresence(caches, 'configmaps', (labels) => labels?.['a'] === 'b');
+  await some.load();
+  let told = 0;
+  some.onChange(() => told++);
+  cache.put(aMap('other'));
+  t.deepEqual([some.known, told], [false, 0]);
+  cache.put(aMap('one', { a: 'b' }));
+  cache.put(aMap('two', { a: 'b' }));
+  t.deepEqual([some.known, told], [true, 1]);
+  cache.remove('default/one');
+  cache.remove('default/two');
+  t.deepEqual([some.known, told], [false, 2]);
+});
+
+test('who could not be answered is told to ask again', async (t) => {
+  const { caches } = aStore(1);
+  const some = watchPresence(caches, 'configmaps');
+  let told = 0;
+  some.onChange(() => told++);
+  t.is(some.known, undefined);
+  await nextTurn();
+  t.is(told, 1);
+  t.is(some.known, undefined);
+  await nextTurn();
+  t.deepEqual([some.known, told], [false, 2]);
+});

@@ -1,0 +1,67 @@
+import test from 'ava';
+import { Admission } from '../../../../runtime/writes/admission.js';
+import { podSecurity } from '../../../../admission/plugins/pod-security.js';
+import { existingPodWarnings } from '../../../../admission/plugins/existing-pod-warnings.js';
+import type { Clock } from '../../../../runtime/process/clock.js';
+import { pod as definition } from '../../../../schemas/kinds/pod/pod.js';
+import { aConfigMap, FakeCache } from '../../gateway/fakes.js';
+
+/** Each look at the clock takes `stepMs`, and nobody waits. */
+function stepping(stepMs: number): Clock {
+  let nowMs = 0;
+  const monotonic = () => (nowMs += stepMs);
+  const after = (_ms: number, fn: () => void) => {
+    queueMicrotask(fn);
+    return { cancel: () => {} };
+  };
+  return { now: monotonic, monotonic, after };
+}
+
+const pods = (count: number, owner?: string): any[] =>
+  Array.from({ length: count }, (_, i) => ({
+    name: `${owner ?? 'alone'}-${i + 10_000}`,
+    object: { owner },
+    ties: owner ? { ownerReferences: [{ uid: owner, controller: true }] } : {},
+  }));
+const warn = (entries: any[], stepMs = 0) =>
+  existingPodWarnings(
+    { name: 'n', level: 'baseline:latest' },
+    entries,
+    (pod: any) => pod.owner ?? '',
+    stepping(stepMs),
+  );
+const head = 'existing pods in namespace "n" violate the new PodSecurity enforce level "baseline:latest"';
+
+test('of very many pods 3,000 are judged, each controller’s first one before all others', async (t) => {
+  t.deepEqual(await warn([...pods(3100, 'web'), ...pods(2, 'db'), ...pods(1)]), [
+    'new PodSecurity enforce level only checked against the first 3000 of 3103 existing pods',
+    head,
+    'db-10000: db',
+    'web-10000 (and 2997 other pods): web',
+  ]);
+});
+
+test('judging pods ends after a second', async (t) => {
+  t.deepEqual(await warn(pods(20, 'web'), 100), [
+    'new PodSecurity enforce level only checked against the first 10 of 20 existing pods',
+    head,
+    'web-10000 (and 9 other pods): web',
+  ]);
+});
+
+test('where no namespace is labelled, nobody looks at pods for it', (t) => {
+  const cache = new FakeCache();
+  const caches: any = { loaded: () => cache };
+  const admission = new Admission([podSecurity(caches, stepping(0))]);
+  const isSeen = () => admission.lookersAt(definition, 'CREATE', '') !== undefined;
+  const enforced = { 'pod-security.kubernetes.io/enforce': 'baseline' };
+  cache.put(aConfigMap('a', { other: 'x' }));
+  t.false(isSeen());
+  cache.put(aConfigMap('b', enforced));
+  cache.put(aConfigMap('c', enforced));
+  t.true(isSeen());
+  cache.put(aConfigMap('b'));
+  t.true(isSeen());
+  cache.remove('default/c');
+  t.false(isSeen());
+});

@@ -1,0 +1,92 @@
+import test from 'ava';
+import { JwtAuthenticator } from '../../../../../gateway/access/jwt/jwt-authenticator.js';
+import { silentLogger } from '../../../../../runtime/process/logger.js';
+import { parseAuthenticationConfiguration } from '../../../../../schemas/access/read-authentication.js';
+import { ManualClock } from '../../../../harness/manual-clock.js';
+import { aKey, signedBy } from '../../../../harness/token-issuer.js';
+
+const URL = 'https://login.test';
+const KEY = aKey('one');
+const clock = new ManualClock();
+const seconds = clock.now() / 1000;
+const CLAIMS = { iss: URL, aud: 'troupe', exp: seconds + 60, sub: 'jane', roles: ['dev', ''], jti: '7' };
+const USERNAME = { claim: 'sub', prefix: 'sso:' };
+
+function tokensOf(
+  more: { claimMappings?: object; claimValidationRules?: object[]; userValidationRules?: object[] } = {},
+) {
+  const issuer = { url: URL, audiences: ['troupe'] };
+  const jwt = [{ issuer, claimMappings: { username: USERNAME }, ...more }];
+  const file = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt };
+  const asked: string[] = [];
+  const get = async (url: string) => {
+    asked.push(url);
+    return url.endsWith('/keys') ? { keys: [KEY.jwk] } : { issuer: URL, jwks_uri: `${URL}/keys` };
+  };
+  const tokens = new JwtAuthenticator(parseAuthenticationConfiguration(file, ['https://own.test']).issuers, {
+    get,
+    clock,
+    logger: silentLogger,
+  });
+  return { tokens, asked };
+}
+
+test('claims become a user, by names and by expressions', async (t) => {
+  const { tokens } = tokensOf({
+    claimMappings: {
+      username: USERNAME,
+      groups: { expression: 'claims.roles.map(role, "sso:" + role)' },
+      uid: { claim: 'jti' },
+      extra: [{ key: 'login.test/roles', valueExpression: 'claims.roles' }],
+    },
+  });
+  t.deepEqual(await tokens.verify(signedBy(KEY, CLAIMS)), {
+    name: 'sso:jane',
+    uid: '7',
+    groups: ['sso:dev', 'sso:', 'system:authenticated'],
+    extra: { 'authentication.kubernetes.io/credential-id': ['JTI=7'], 'login.test/roles': ['dev'] },
+  });
+});
+
+const unsigned = (header: object) => {
+  const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url');
+  return `${encoded(header)}.${encoded(CLAIMS)}.${encoded({})}`;
+};
+
+const refused: Readonly<Record<string, string>> = {
+  'that has ended': signedBy(KEY, { ...CLAIMS, exp: seconds - 1 }),
+  'without an end': signedBy(KEY, { ...CLAIMS, exp: undefined }),
+  'that begins tomorrow': signedBy(KEY, { ...CLAIMS, nbf: seconds + 86_400 }),
+  'for others': signedBy(KEY, { ...CLAIMS, aud: ['shop'] }),
+  'of another issuer': signedBy(KEY, { ...CLAIMS, iss: 'https://other.test' }),
+  'signed with a key of the same name': signedBy(aKey('one'), CLAIMS),
+  'without a signature': unsigned({ alg: 'none' }),
+  'signed with the public key as a secret': unsigned({ alg: 'HS256', kid: 'one' }),
+  'without a name': signedBy(KEY, { ...CLAIMS, sub: '' }),
+  'that is none': 'a.b.c',
+};
+
+for (const [what, token] of Object.entries(refused))
+  test(`a token ${what} is nobody's`, async (t) => {
+    t.is(await tokensOf().tokens.verify(token), undefined);
+  });
+
+test('rules refuse tokens and users', async (t) => {
+  const token = signedBy(KEY, CLAIMS);
+  const isLetIn = async (more: Parameters<typeof tokensOf>[0]) =>
+    (await tokensOf(more).tokens.verify(token)) !== undefined;
+  t.true(await isLetIn({ claimValidationRules: [{ claim: 'jti', requiredValue: '7' }] }));
+  t.false(await isLetIn({ claimValidationRules: [{ claim: 'jti', requiredValue: '8' }] }));
+  t.false(await isLetIn({ claimValidationRules: [{ expression: '"ops" in claims.roles' }] }));
+  const rule = { expression: "!user.username.startsWith('system:')", message: 'reserved' };
+  t.true(await isLetIn({ userValidationRules: [rule] }));
+  const username = { expression: '"system:" + claims.sub' };
+  t.false(await isLetIn({ claimMappings: { username }, userValidationRules: [rule] }));
+});
+
+test('made-up tokens make nobody ask the issuer for each of them', async (t) => {
+  const { tokens, asked } = tokensOf();
+  const forged = signedBy(aKey('two'), CLAIMS);
+  for (let i = 0; i < 5; i++) t.is(await tokens.verify(forged), undefined);
+  t.is(asked.length, 2);
+});

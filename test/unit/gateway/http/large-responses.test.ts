@@ -1,0 +1,48 @@
+import { Writable } from 'node:stream';
+import { setImmediate as turn } from 'node:timers/promises';
+import test from 'ava';
+import type { BodyResponse } from '../../../../gateway/api-request.js';
+import { LargeResponses } from '../../../../gateway/http/large-responses.js';
+
+const MB = 1024 * 1024;
+const aResponse = (length: number): BodyResponse => ({ status: 200, headers: {}, body: Buffer.alloc(length) });
+
+/** Takes pieces only while `reads` is true. */
+class Client extends Writable {
+  taken = 0;
+  constructor(private readonly reads: boolean) {
+    super({ highWaterMark: 1 });
+  }
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    this.taken += chunk.length;
+    if (this.reads) setImmediate(done);
+  }
+}
+
+test('long answers that nobody reads are refused when there are too many, and short ones never are', async (t) => {
+  const answers = new LargeResponses(3 * MB);
+  const response = aResponse(2 * MB);
+  const reader = new Client(false);
+  t.is(answers.admitted(response), response);
+  const sending = answers.send(reader, response.body);
+  await turn();
+  t.is(answers.admitted(response).status, 429);
+  const short = aResponse(1000);
+  t.is(answers.admitted(short), short);
+  reader.destroy();
+  await sending;
+  t.is(answers.admitted(response), response);
+});
+
+test('who takes nothing is cut off, who goes on reading is not', async (t) => {
+  const answers = new LargeResponses(10 * MB, 5);
+  const alive = setInterval(() => undefined, 50); // As open sockets keep a server.
+  t.teardown(() => clearInterval(alive));
+  const [idle, busy] = [new Client(false), new Client(true)];
+  const { body } = aResponse(MB);
+  await Promise.all([answers.send(idle, body), answers.send(busy, body)]);
+  t.true(idle.destroyed);
+  t.true(idle.taken < MB);
+  t.is(busy.taken, MB);
+});

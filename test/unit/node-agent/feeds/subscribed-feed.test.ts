@@ -1,0 +1,87 @@
+import test from 'ava';
+import { SubscribedFeed } from '../../../../node-agent/feeds/subscribed-feed.js';
+import type { FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
+import { runtimeHandlers } from '../../../../schemas/messages/node-feeds.js';
+
+const page = (number: number, items: FeedSnapshot<string>['items'], more: Partial<FeedSnapshot> = {}) =>
+  ({
+    kind: 'snapshot',
+    feed: runtimeHandlers.name,
+    replaces: [''],
+    position: 'p1',
+    page: number,
+    pages: 2,
+    ...more,
+    items,
+  }) satisfies FeedSnapshot<string>;
+
+/** At `p1`, with the handlers a and b. */
+function heardFeed(): SubscribedFeed<string> {
+  const heard = new SubscribedFeed(runtimeHandlers);
+  heard.setFollowed(true);
+  heard.hear(page(1, [['b', 'runsc']]));
+  heard.hear(page(0, [['a', 'runc']]));
+  return heard;
+}
+
+test('a snapshot counts when all its pages are there, in whatever order', (t) => {
+  const heard = new SubscribedFeed(runtimeHandlers);
+  heard.setFollowed(true);
+  heard.hear(page(1, [['b', 'runsc']]));
+  t.deepEqual([heard.position, heard.get('b')], ['', undefined]);
+  heard.hear(page(0, [['a', 'runc']]));
+  t.deepEqual([heard.position, heard.get('a'), heard.get('b')], ['p1', 'runc', 'runsc']);
+});
+
+test('pages of two snapshots do not mix', (t) => {
+  const heard = new SubscribedFeed(runtimeHandlers);
+  heard.hear(page(0, [['a', 'old']]));
+  heard.hear(page(1, [['b', 'runsc']], { position: 'p2' }));
+  t.is(heard.position, '');
+  heard.hear(page(0, [['a', 'runc']], { position: 'p2' }));
+  t.deepEqual([heard.position, heard.items.get('a')], ['p2', 'runc']);
+});
+
+test('a snapshot for copies that are elsewhere changes nothing, so that an old one does not undo what is newer', (t) => {
+  const heard = heardFeed();
+  heard.hear(page(0, [], { pages: 1, position: 'p0' }));
+  t.deepEqual([heard.position, heard.get('a')], ['p1', 'runc']);
+});
+
+test('a difference is taken where it follows, known where it is there already, and shows else that something was missed', (t) => {
+  const heard = heardFeed();
+  const difference = {
+    kind: 'difference',
+    after: 'p1',
+    position: 'p2',
+    changed: [['c', 'kata']],
+    gone: ['a'],
+  } as const;
+  t.true(heard.hear(difference));
+  t.deepEqual([...heard.items.keys()], ['b', 'c']);
+  t.true(heard.hear(difference));
+  t.false(heard.hear({ ...difference, after: 'p3', position: 'p4' }));
+  t.is(heard.position, 'p2');
+});
+
+test('what a host does not follow is not known: its changes would not be heard', (t) => {
+  const heard = heardFeed();
+  heard.setFollowed(false);
+  t.is(heard.get('a'), undefined);
+});
+
+test('whoever listens hears which items may be others, also of those that a snapshot no longer has', (t) => {
+  const heard = heardFeed();
+  const told: (readonly string[])[] = [];
+  const end = heard.onChange((keys) => told.push(keys));
+  const next = { kind: 'difference', after: 'p1', position: 'p2', changed: [['c', 'kata']], gone: ['a'] } as const;
+  heard.hear(next);
+  heard.hear(next);
+  heard.hear(page(0, [['d', 'runc']], { replaces: ['p2'], position: 'p3', pages: 1 }));
+  end();
+  heard.hear({ ...next, after: 'p3', position: 'p4' });
+  t.deepEqual(told, [
+    ['c', 'a'],
+    ['d', 'b', 'c'],
+  ]);
+});

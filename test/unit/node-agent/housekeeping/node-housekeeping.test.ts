@@ -1,0 +1,97 @@
+/** What a machine does when it runs out of something, with a whole agent and control plane in virtual time. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import type { MachineGauge } from '../../../../node-agent/housekeeping/machine-gauge.js';
+import { NodeHousekeeping } from '../../../../node-agent/housekeeping/node-housekeeping.js';
+import { type Observations, parseThresholds } from '../../../../node-agent/housekeeping/thresholds.js';
+import type { UsageReader } from '../../../../node-agent/cgroups/usage.js';
+import { type LinkStage, startLinkStage } from '../../actors/node-links/link-stage.js';
+
+const NOTHING = { cpuSeconds: 0, memoryBytes: 0, rssBytes: 0, swapBytes: 0 };
+
+interface Machine {
+  readonly stage: LinkStage;
+  /** Bytes of memory by the pod's name. */
+  readonly uses: Record<string, number>;
+  availableMemory: number;
+}
+
+async function startMachine(t: ExecutionContext): Promise<Machine> {
+  const dataFolder = mkdtempSync(join(tmpdir(), 'troupe-upkeep-'));
+  t.teardown(() => rmSync(dataFolder, { recursive: true }));
+  const machine = { uses: {} as Record<string, number>, availableMemory: 1_000 };
+  const gauge: MachineGauge = {
+    observe: async (): Promise<Observations> => ({
+      'memory.available': { capacity: 1_000, available: machine.availableMemory },
+    }),
+    hasImageDisk: () => false,
+    sizesOf: async () => new Map(),
+  };
+  const reader = {
+    pod: async ({ pod }: { pod: { metadata: { name: string } } }) => {
+      const whole = { ...NOTHING, workingSetBytes: machine.uses[pod.metadata.name] ?? 0 };
+      return { whole, containers: [whole], network: [] };
+    },
+  } as unknown as UsageReader;
+  const options = { dataFolder, gauge, thresholds: parseThresholds('memory.available<100') };
+  const logs = { roots: [dataFolder, dataFolder], say: () => {} } as const;
+  const images = { highPercent: 85, lowPercent: 80 };
+  const stage = await startLinkStage({
+    care: async (agent) =>
+      new NodeHousekeeping({ ...options, images, logs }, { ...agent, host: { usage: async () => reader } as never }),
+  });
+  return Object.assign(machine, { stage });
+}
+
+const condition = ({ stage }: Machine, type: string) =>
+  stage.node('node-a')!.status!.conditions!.find((one) => one.type === type)?.status;
+
+test('of all pods the one that exceeds its request most goes, is told why, and new ones are refused until a while after', async (t) => {
+  const machine = await startMachine(t);
+  const { stage, uses } = machine;
+  const requests = (memory: string) => ({
+    containers: [{ name: 'c', image: 'app:1', resources: { requests: { memory } } }],
+  });
+  const priorityClass = { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', value: 2_000_000_000 };
+  await stage.controlPlane.ensure([{ ...priorityClass, metadata: { name: 'system-cluster-critical' } }]);
+  await stage.createPod('modest', 'node-a', requests('900'));
+  await stage.createPod('greedy', 'node-a', requests('100'));
+  await stage.createPod('critical', 'node-a', {
+    priority: 2_000_000_000,
+    priorityClassName: 'system-cluster-critical',
+  });
+  await stage.until(() => ['modest', 'greedy'].every((name) => stage.pod(name)?.status?.phase === 'Running'));
+  Object.assign(uses, { modest: 800, greedy: 400, critical: 5_000 });
+  machine.availableMemory = 50;
+  await stage.until(() => stage.pod('greedy')?.status?.phase === 'Failed');
+  machine.availableMemory = 500;
+  const { reason, message, conditions } = stage.pod('greedy')!.status!;
+  t.is(reason, 'Evicted');
+  t.is(
+    message,
+    'The node was low on resource: memory. Threshold quantity: 100, available: 50. Container c was using 400, request is 100, has larger consumption of memory. ',
+  );
+  t.like(
+    conditions!.find(({ type }) => type === 'DisruptionTarget'),
+    { status: 'True', reason: 'TerminationByKubelet', message },
+  );
+  await stage.until(() => condition(machine, 'MemoryPressure') === 'True');
+  await stage.createPod('late', 'node-a');
+  await stage.until(() => stage.pod('late')?.status?.phase === 'Failed');
+  t.like(stage.pod('late')!.status, {
+    reason: 'Evicted',
+    message: 'Pod was rejected: The node had condition: [MemoryPressure]. ',
+  });
+  await stage.clock.advance(290_000);
+  t.is(condition(machine, 'MemoryPressure'), 'True');
+  await stage.clock.advance(30_000);
+  await stage.until(() => condition(machine, 'MemoryPressure') === 'False');
+  await stage.createPod('later', 'node-a');
+  await stage.until(() => stage.pod('later')?.status?.phase === 'Running');
+  t.deepEqual(
+    ['modest', 'critical'].map((name) => stage.pod(name)?.status?.phase),
+    ['Running', 'Running'],
+  );
+});

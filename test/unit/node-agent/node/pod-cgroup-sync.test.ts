@@ -1,0 +1,55 @@
+import test from 'ava';
+import { agentLimits } from '../../../../node-agent/agent-limits.js';
+import { PodCgroupSync } from '../../../../node-agent/node/pod-cgroup-sync.js';
+import type { PodCgroup } from '../../../../node-agent/cgroups/cgroup-shares.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+const running = (uid: string, cpu = '100m') => ({
+  uid,
+  sandbox: { running: true },
+  pod: { metadata: { uid }, spec: { containers: [{ name: 'c', resources: { requests: { cpu } } }] } },
+});
+
+function openShares() {
+  const clock = new ManualClock(0);
+  const stage = { clock, pods: [] as ReturnType<typeof running>[], told: [] as string[], isRefused: false };
+  const shareOut = async (pods: readonly PodCgroup[]) => {
+    stage.told.push(pods.map(({ parent }) => parent.at(-1)).join(''));
+    if (stage.isRefused) throw new Error('refused');
+  };
+  const machine = { cgroupDriver: 'cgroupfs', hasUnifiedCgroups: false };
+  const shares = new PodCgroupSync({ clock, machine, runtime: { shareOut }, pods: () => stage.pods } as never);
+  const run = async (...pods: typeof stage.pods) => {
+    stage.pods = pods;
+    shares.changed();
+    await clock.advance(agentLimits.sharesDelayMs);
+  };
+  return { stage, run };
+}
+
+test('the runtime hears of a pod when it comes, is resized and goes, and not of the others then', async (t) => {
+  const { stage, run } = openShares();
+  await run(running('a'));
+  await run(running('a'), running('b'));
+  await run(running('a', '200m'), running('b'));
+  await run(running('b'));
+  t.deepEqual(stage.told, ['a', 'b', 'a', 'a']);
+});
+
+test('all pods are told again in each minute, also after a change that concerned none of them', async (t) => {
+  const { stage, run } = openShares();
+  await run(running('a'), running('b'));
+  await run(running('a'), running('b'));
+  await stage.clock.advance(agentLimits.sharesAgainMs);
+  await stage.clock.advance(agentLimits.sharesAgainMs);
+  t.deepEqual(stage.told, ['ab', 'ab', 'ab']);
+});
+
+test('after a refusal the next change tells all pods', async (t) => {
+  const { stage, run } = openShares();
+  stage.isRefused = true;
+  await run(running('a'));
+  stage.isRefused = false;
+  await run(running('a'), running('b'));
+  t.deepEqual(stage.told, ['a', 'ab']);
+});

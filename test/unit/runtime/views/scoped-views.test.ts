@@ -1,0 +1,72 @@
+import test from 'ava';
+import type { ChangeEvent } from '../../../../runtime/views/change.js';
+import { ScopedViews } from '../../../../runtime/views/scoped-views.js';
+import { LiveViews } from '../../../../runtime/views/live-views.js';
+import type { ChangeListener, ResourceCaches } from '../../../../runtime/views/resource-cache.js';
+import type { ViewSpec } from '../../../../runtime/views/view.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+const names: ViewSpec<string> = { type: 'pods', project: ({ metadata }) => metadata.name };
+
+/** A cache that counts who follows it. */
+function followed() {
+  const listeners = new Set<ChangeListener>();
+  const cache = {
+    list: () => [],
+    subscribe: (listener: ChangeListener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
+  const caches = { of: () => Promise.resolve(cache), loaded: () => cache } as unknown as ResourceCaches;
+  const put = (name: string) => {
+    const change = { kind: 'added', key: name, revision: 1, entry: { object: { metadata: { name } } } };
+    for (const listener of listeners) listener([change as unknown as ChangeEvent]);
+  };
+  return { caches, listeners, put };
+}
+
+test('a view ends a while after the last of those that it was lent to', async (t) => {
+  const { caches, listeners, put } = followed();
+  const clock = new ManualClock();
+  const views = new LiveViews(caches, clock);
+  const [one, other] = [new ScopedViews(views), new ScopedViews(views)];
+  const view = await one.of(names);
+  t.is(await one.of(names), view);
+  t.is(await other.of(names), view);
+  one.end();
+  await clock.advance(60_000);
+  put('a');
+  t.deepEqual([...view.all()], [['a', 'a']]);
+  other.end();
+  await clock.advance(5_000);
+  t.is(listeners.size, 1);
+  await clock.advance(5_000);
+  t.is(listeners.size, 0);
+});
+
+test('who asks again in time finds the same view, as it is now', async (t) => {
+  const { caches, listeners, put } = followed();
+  const clock = new ManualClock();
+  const views = new LiveViews(caches, clock);
+  const first = new ScopedViews(views);
+  const view = await first.of(names);
+  first.end();
+  await clock.advance(5_000);
+  put('a');
+  t.is(await new ScopedViews(views).of(names), view);
+  await clock.advance(60_000);
+  t.deepEqual([listeners.size, view.size], [1, 1]);
+});
+
+test('a view that somebody keeps does not end with those that it was lent to', async (t) => {
+  const { caches, listeners } = followed();
+  const clock = new ManualClock();
+  const views = new LiveViews(caches, clock);
+  const lent = new ScopedViews(views);
+  await lent.of(names);
+  await views.of(names);
+  lent.end();
+  await clock.advance(60_000);
+  t.is(listeners.size, 1);
+});

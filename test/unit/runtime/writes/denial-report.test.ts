@@ -1,0 +1,47 @@
+import test from 'ava';
+import { summarizeDenial } from '../../../../admission/plugin-dry-run.js';
+import { DenialReport } from '../../../../runtime/writes/denial-report.js';
+import { accessReport as limits } from '../../../../schemas/limits.js';
+import type { AccessReport } from '../../../../schemas/messages/access-report.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+const refused = (who: string) => ({ who, what: 'list pods', why: 'no role allows it' });
+
+test('however many refusals there are, a bounded number is kept and the rest is counted', (t) => {
+  const book = new DenialReport(new ManualClock(), async () => {});
+  for (let i = 0; i < limits.rowsMax + 5; i++) book.note(refused(`user-${i}`));
+  book.note(refused('user-0'));
+  t.is(book.report.refusals.length, limits.rowsMax);
+  t.is(book.report.dropped, 5);
+  t.is(book.report.refusals[0]!.count, 2);
+});
+
+test('a new row is published soon, and a mere repetition with others of its minute', async (t) => {
+  const clock = new ManualClock();
+  const published: AccessReport[] = [];
+  const book = new DenialReport(clock, async (report) => void published.push(report));
+  const counts = () => published.map(({ refusals }) => refusals.map(({ count }) => count));
+  book.note(refused('jane'));
+  book.note(refused('jane'));
+  await clock.advance(limits.newRowMs);
+  t.deepEqual(counts(), [[2]]);
+  book.note(refused('jane'));
+  await clock.advance(limits.newRowMs);
+  t.deepEqual(counts(), [[2]]);
+  await clock.advance(limits.recountMs);
+  t.deepEqual(counts(), [[2], [3]]);
+});
+
+const GISTS: readonly (readonly [string, string])[] = [
+  ['pods "a" is forbidden: exceeded quota: small, requested: pods=1, used: pods=5', 'exceeded quota: small'],
+  [
+    'pods "a" is forbidden: violates PodSecurity "baseline:latest": host namespaces',
+    'violates PodSecurity "baseline:latest"',
+  ],
+  ['admission webhook "no.example.com" denied the request: because of a', 'admission webhook "no.example.com"'],
+  ['pods "a" is forbidden: minimum cpu usage per Pod is 1', 'minimum cpu usage per Pod is 1'],
+];
+
+test('what refuses is told without what differs from object to object', (t) => {
+  for (const [message, gist] of GISTS) t.is(summarizeDenial(message), gist);
+});
