@@ -1,4 +1,4 @@
-/** A pod's resolver settings by its dnsPolicy and dnsConfig, and the file that says them. Pure. */
+/** Computes a pod's resolver settings from its dnsPolicy and dnsConfig, and renders resolv.conf. Pure. */
 import type { Pod } from '../../schemas/meta/object.js';
 
 export interface DnsSettings {
@@ -7,13 +7,13 @@ export interface DnsSettings {
   readonly options: readonly string[];
 }
 
-/** The cluster's own DNS; undefined where there is none, and pods then use the machine's. */
+/** The cluster's DNS settings. Without cluster DNS, pods use the machine's resolver. */
 export interface ClusterDns {
   readonly servers: readonly string[];
   readonly domain: string;
 }
 
-/** With the kubelet's words for what a resolver's file has no room for. */
+/** `omitted` holds the kubelet's warnings for entries that exceed the limits of resolv.conf. */
 export interface PodDns extends DnsSettings {
   readonly omitted: readonly string[];
 }
@@ -21,7 +21,7 @@ export interface PodDns extends DnsSettings {
 const SERVERS_MAX = 3;
 const SEARCHES_MAX = 32;
 const SEARCH_LINE_CHARACTERS_MAX = 2_048;
-/** Of a longer one, resolvers may die. */
+/** A longer search domain can crash resolvers. */
 const DOMAIN_CHARACTERS_MAX = 253;
 
 export function dnsOf(pod: Pod, host: DnsSettings, cluster: ClusterDns | undefined): PodDns {

@@ -1,6 +1,6 @@
 /**
- * Whether the processes of sandboxes are this machine's. An engine in a machine or container of its own counts its processes otherwise: the number would be somebody else's
- * here, and the agent can't join such pods.
+ * Detects whether sandbox processes are visible on this machine. An engine that runs in its own VM or container has a
+ * separate PID namespace, so its PIDs would refer to unrelated processes here and the agent cannot connect its pods.
  */
 import { readlink } from 'node:fs/promises';
 import { type Clock, sleep } from '../../runtime/process/clock.js';
@@ -11,7 +11,10 @@ const START_POLL_MS = 10;
 const programOfProcess = (pid: number): Promise<string> => readlink(`/proc/${pid}/exe`).catch(() => '');
 
 export class SandboxProcesses {
-  /** One that was found settles it: pods on the engine's own network can't be reached from other machines, so no single pod's fate may send all later ones there. */
+  /**
+   * One visible sandbox settles this for good. Pods on the engine's own network are unreachable from other machines, so
+   * a single failed pod must not divert all later pods there.
+   */
   #place: 'here' | 'elsewhere' | undefined;
 
   constructor(
@@ -23,7 +26,7 @@ export class SandboxProcesses {
     return this.#place === 'elsewhere';
   }
 
-  /** Waits, since one that has just begun is still the program that starts containers. */
+  /** Polls, because a sandbox that has just started is still running the container runtime's executable. */
   async isHere(pid: number): Promise<boolean> {
     for (let waitedMs = 0; waitedMs < START_MS; waitedMs += START_POLL_MS) {
       if ((await this.programOf(pid)).endsWith('/pause')) {
@@ -35,7 +38,7 @@ export class SandboxProcesses {
     return false;
   }
 
-  /** Throws one line where it isn't. `isRunning` asks the engine. */
+  /** Throws a one-line error if the process is not visible. `isRunning` queries the engine. */
   async assertHere(pid: number, isRunning: () => Promise<boolean>): Promise<void> {
     if (await this.isHere(pid)) return;
     if (!(await isRunning())) throw new Error('the sandbox has ended before it had its network');

@@ -1,4 +1,4 @@
-/** A node's answer to `troupe network`: what its rules are made of, and where the machine's own routes lead. */
+/** Builds a node's response to `troupe network`: its Service rules and the relevant routes of the machine. */
 import { readFile } from 'node:fs/promises';
 import { ipRangeText, overlaps, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import { formatTime } from '../../schemas/meta/time.js';
@@ -18,7 +18,7 @@ export interface TellingParts extends NodeNetworkContext {
   readonly driver: ServiceDriver;
   readonly pods: string;
   readonly services: string;
-  /** The ranges of pods on other machines. */
+  /** The pod ranges of other machines. */
   readonly elsewhere: ReadonlySet<string>;
   readonly taken: readonly string[];
   readonly claims: FrontendClaims;
@@ -53,7 +53,7 @@ export async function toldNetwork(question: NetworkQuery, parts: TellingParts): 
   };
 }
 
-/** Those for Services and for pods: each pod of this node has one of its own, which is counted. */
+/** Reports the routes to Services and remote pods. The host routes of local pods are only counted. */
 export function toldRoutes(
   routes: readonly MachineRoute[],
   { pods, services, elsewhere }: Pick<TellingParts, 'pods' | 'services' | 'elsewhere'>,

@@ -1,4 +1,4 @@
-/** Connects to the ends of a Service as a probe does, to tell apart a pod that doesn't listen there from rules that lead elsewhere. */
+/** Probes a Service's endpoints directly, to distinguish a pod that is not listening from incorrect rules. */
 import { connect } from 'node:net';
 import type { ServiceEndpoint } from '../../networking/services/choose-endpoints.js';
 import type { Frontend } from '../../networking/services/frontends.js';
@@ -7,7 +7,7 @@ import type { ProbedEndpoint } from '../../networking/services/network-status.js
 const ANSWER_MS = 1_000;
 const ENDS_MAX = 20;
 
-/** TCP alone: nobody can tell whether UDP is heard. */
+/** Probes only TCP, because UDP gives no sign of whether a packet was received. */
 export function triedEnds(fronts: readonly Frontend[]): Promise<ProbedEndpoint[]> {
   const all = fronts.filter(({ protocol }) => protocol === 'TCP').flatMap((front) => [...front.ends]);
   const ends = new Map(all.map((end) => [`${end.address} ${end.port}`, end]));

@@ -1,7 +1,10 @@
-/** How many exec probes run at once on a node: each costs dockerd 100 ms of a core. Waits in order; the wait is bounded by the probes that exist. */
+/**
+ * Limits the concurrent exec probes on a node, since each costs dockerd 100 ms of CPU. The queue is FIFO and bounded by
+ * the number of probes.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 
-/** Docker may never answer for one container, and the probes of all others would wait for that. */
+/** A slot is released after this time, so that one hung Docker call cannot block the probes of other containers. */
 const HELD_MS_MAX = 15_000;
 
 export class ExecSlots {

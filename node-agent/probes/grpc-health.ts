@@ -1,4 +1,4 @@
-/** Asks a pod by grpc.health.v1.Health/Check. */
+/** Probes a pod with grpc.health.v1.Health/Check. */
 import { connect } from 'node:http2';
 import { callOver } from '../../runtime/grpc/grpc-call.js';
 import { GrpcError, grpcCode } from '../../runtime/grpc/grpc-error.js';
@@ -13,7 +13,10 @@ const method = {
   reply: { status: [1, whole] },
 } as const;
 
-/** Resolves with the serving status. Rejects with the kubelet's words, or with the signal's reason where no server of HTTP/2 has answered until then. */
+/**
+ * Resolves with the serving status. Rejects with the kubelet's message, or with the signal's reason if it aborts before
+ * an HTTP/2 server has responded.
+ */
 export async function checkHealth(
   authority: string,
   service: string,
@@ -23,7 +26,7 @@ export async function checkHealth(
   const session = connect(`http://${authority}`);
   let isConnected = false;
   session.once('remoteSettings', () => (isConnected = true));
-  session.on('error', () => {}); // The call tells it.
+  session.on('error', () => {}); // The call reports the error.
   const late = `timeout: health rpc did not complete within ${goDuration(timeoutMs)}`;
   const call = new AbortController();
   const onAbort = () => call.abort(isConnected ? new Error(late) : signal.reason);

@@ -1,4 +1,6 @@
-/** The last policies that a node received, on disk, so that it can enforce them after a start without the control plane. */
+/**
+ * The last policies that a node received, on disk, so that it can enforce them after a start without the control plane.
+ */
 import { hash } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { writeFileAtomic } from '../../../runtime/process/atomic-file.js';

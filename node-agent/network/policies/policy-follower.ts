@@ -32,12 +32,12 @@ export interface PolicyFollowerParts {
 const NO_KEYS: ReadonlySet<string> = new Set();
 
 export class PolicyFollower {
-  /** By sandbox: one address of each family. */
+  /** Addresses by sandbox, one per family. */
   readonly #held = new Map<string, readonly HeldAddress[]>();
   readonly #waiting = new Set<() => void>();
   readonly #source: PolicySource;
   readonly #overdue: Timer;
-  /** Keys of items that the rules don't have yet, and of those that are being applied. */
+  /** Keys of changed items: those waiting to be applied, and (`#arriving`) those being applied. */
   #changed = new Set<string>();
   #arriving = NO_KEYS;
   #isDirty = false;
@@ -58,7 +58,7 @@ export class PolicyFollower {
     });
   }
 
-  /** Every pod that already runs is held. Rules that were loaded earlier would leave some of them out. Repeatable. */
+  /** Call once every running pod has been passed to `hold`; rules loaded earlier would omit some pods. Idempotent. */
   start(): void {
     if (this.#phase !== 'adopting') return;
     this.#phase = 'running';
@@ -71,7 +71,7 @@ export class PolicyFollower {
     for (const look of this.#waiting) look();
   }
 
-  /** A pod has these addresses. Repeatable. */
+  /** Records a pod's addresses. Idempotent. */
   hold(sandbox: string, addresses: readonly string[], uid: string): void {
     const before = this.#held.get(sandbox)?.map(({ address }) => address);
     if (before?.join() === addresses.join()) return;
@@ -88,7 +88,9 @@ export class PolicyFollower {
     if (held?.[0]) this.#wake([podItem(held[0].uid)]);
   }
 
-  /** Resolves when the pod's policies are enforced in both directions. Rejects with the reason if that takes too long. */
+  /**
+   * Resolves when the pod's policies are enforced in both directions. Rejects with the reason if that takes too long.
+   */
   async untilGuarded(uid: string): Promise<void> {
     if (this.#isGuarded(uid)) return;
     await new Promise<void>((resolve, reject) => {
@@ -107,7 +109,7 @@ export class PolicyFollower {
     });
   }
 
-  /** The rules stay as they are. */
+  /** Leaves the rules in place. */
   async stop(): Promise<void> {
     this.#phase = 'stopped';
     this.#overdue.cancel();
@@ -137,7 +139,7 @@ export class PolicyFollower {
 
   async #work(): Promise<void> {
     const { clock, logger, heard, save } = this.parts;
-    await Promise.resolve(); // More may come in this turn.
+    await Promise.resolve(); // Batch changes that arrive in the same tick.
     [this.#arriving, this.#changed, this.#isDirty] = [this.#changed, new Set(), false];
     const held = [...this.#held.values()].flat();
     const saving = this.#source.isLive ? save({ items: [...heard.items], held }) : undefined;

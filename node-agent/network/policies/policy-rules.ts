@@ -1,8 +1,8 @@
-/** The port to whatever holds back what policies forbid on a machine. Calls follow each other. */
+/** The port for enforcing network policies on a machine. Calls must not overlap. */
 import type { PolicyItem } from '../../../networking/policies/policy-feed.js';
 import type { PodPolicies } from '../../../networking/policies/node-rules.js';
 
-/** An address that a pod has on this machine. */
+/** An address of a pod on this machine. */
 export interface HeldAddress {
   readonly uid: string;
   readonly address: string;
@@ -13,12 +13,15 @@ export interface HeldAddress {
 export interface PolicyRules {
   /** Whether the kernel has rules, such as those of the previous agent. */
   exist(): Promise<boolean>;
-  /** All that there is, in place of what an earlier agent has left. Repeatable. */
+  /** Loads the complete state, replacing any rules of a previous agent. Idempotent. */
   load(items: ReadonlyMap<string, PolicyItem>, held: readonly HeldAddress[]): Promise<void>;
-  /** After `load`; also puts right what others have done to the rules. `keys`: of the items that may be others now. */
+  /**
+   * Applies changes after `load`, and repairs external modifications of the rules. `keys` identifies the items that may
+   * have changed.
+   */
   change(items: ReadonlyMap<string, PolicyItem>, keys: Iterable<string>, held: readonly HeldAddress[]): Promise<void>;
-  /** Nothing is held back any more. Repeatable. */
+  /** Removes all policy rules. Idempotent. */
   clear(): Promise<void>;
-  /** The rules stay. */
+  /** Releases resources and leaves the rules in place. */
   end(): void;
 }

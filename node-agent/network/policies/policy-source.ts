@@ -13,7 +13,7 @@ const ISOLATED: PodPolicies = { in: [], out: [] };
 const ISOLATE_ALL: Items = new Map([[ANY_POLICY, true]]);
 
 export class PolicySource {
-  /** The control plane has had its time to answer the agent's start. */
+  /** Whether the wait for the control plane at startup has timed out. */
   isOverdue = false;
   /** Whether the kernel had the rules of the previous agent. Undefined until that is checked. */
   hadRules: boolean | undefined;

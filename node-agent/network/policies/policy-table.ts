@@ -1,6 +1,7 @@
 /**
- * Network policies as a table of nftables. It stands behind the choice of a Service's end and before anybody's address is exchanged, so policies see who speaks to whom. Each packet of
- * the side that began is asked for, so a connection ends with the policy that allowed it. Pure.
+ * Renders network policies as an nftables table. Its chains run after a Service's DNAT and before SNAT, so policies see
+ * the real source and destination. Every packet from the initiating side is checked, so a connection is cut when the
+ * policy that allowed it is removed. Pure.
  */
 import { hash } from 'node:crypto';
 import type { ReadPolicies } from '../../../networking/policies/policy-feed.js';
@@ -12,7 +13,7 @@ import type { HeldAddress } from './policy-rules.js';
 
 const families = Object.values(ruleFamilies);
 
-/** The machine reaches its own pods whatever policies say, as probes must, and a pod reaches itself. */
+/** Regardless of policies, the machine can reach its own pods, as probes require, and a pod can reach itself. */
 export const tableText = (table: string): string => `table inet ${table} {
   set asked { type mark; }
   ${families.flatMap(({ digit, type }) => [`map from${digit} { type ${type} : verdict; }`, `map to${digit} { type ${type} : verdict; }`, `set itself${digit} { type ${type} . ${type}; }`]).join('\n  ')}
@@ -36,16 +37,16 @@ const toItself = (digit: FamilyDigit): string => {
   return `${ip} saddr . ${ip} daddr @itself${digit} accept`;
 };
 
-/** Sets of pods have addresses of one family, so each has another one beside it where pods have both. */
+/** A set holds addresses of one family, so dual-stack pods need a second set for IPv6. */
 const setOf = (set: string, digit: FamilyDigit): string => (digit === 6 ? `${set}_6` : set);
 
-/** What a set of the table has in it. */
+/** Returns the nftables element type of a set. */
 export function typeOfSet(set: string): string {
   const { type } = ruleFamilies[set.endsWith('_6') ? 6 : 4];
   return set.startsWith('ends_') ? `${type} . inet_proto . inet_service` : type;
 }
 
-/** A member of a set, as nftables reads it. */
+/** Formats a set member in nftables syntax. */
 export function memberText({ set, element }: { readonly set: string; readonly element: string }) {
   return { set: setOf(set, digitOf(element)), text: element.toLowerCase().replaceAll(' ', ' . ') };
 }
@@ -55,14 +56,14 @@ export interface TableRules {
   readonly chains: ReadonlyMap<string, readonly string[]>;
   /** The elements of the table's own maps. */
   readonly elements: Elements;
-  /** Those that rules mention. */
+  /** The sets that rules reference. */
   readonly sets: ReadonlySet<string>;
 }
 
-/** `held`: the addresses that pods have on this machine. */
+/** `held` lists the addresses of this machine's pods. */
 export function tableRules({ pods, policies }: ReadPolicies, held: Iterable<HeldAddress>): TableRules {
   const all = [...held];
-  // Where no pod has the other family, its rules would only take time.
+  // Skip the IPv6 rules if no local pod has an IPv6 address.
   const used = families.filter(({ digit }) => digit === 4 || all.some(({ address }) => digitOf(address) === digit));
   const chains = new Map([...policies].map(([name, passages]) => [chainName(name), rulesOf(name, passages, used)]));
   const elements = new Map<string, string>();
@@ -85,14 +86,14 @@ export function tableRules({ pods, policies }: ReadPolicies, held: Iterable<Held
 
 const NAME_CHARS_MAX = 100;
 
-/** `in/shop/web`, which nft reads as one word. */
+/** Chain names look like `in/shop/web`, which nft parses as one token. Long names are hashed. */
 const chainName = (name: string): string =>
   name.length <= NAME_CHARS_MAX ? name : `${name.slice(0, name.indexOf('/'))}/${hash('sha1', name)}`;
 
 const rulesOf = (policy: string, passages: readonly AllowRule[], used: readonly RuleFamily[]): readonly string[] => {
   const side = policy.startsWith('in/') ? 'saddr' : 'daddr';
   const rules = passages.flatMap((passage) => used.flatMap((family) => ruleOf(family, side, passage) ?? []));
-  return [...new Set(rules)]; // One that names no address is for both.
+  return [...new Set(rules)]; // A rule without addresses is the same for both families.
 };
 
 function ruleOf(

@@ -1,7 +1,7 @@
-/** What leads from one set of elements to another, as commands of nftables. Pure. */
+/** Computes the nftables commands that turn one set of elements into another. Pure. */
 import type { Elements } from './front-elements.js';
 
-/** Deletions first, because a map refuses a second value for a key. */
+/** Deletions come first, because a map rejects a second value for a key. */
 export function changeCommands(table: string, before: Elements, after: Elements): string[] {
   const gone = [...before].filter(([name, value]) => after.get(name) !== value).map(([name]) => splitName(name));
   const added = [...after]

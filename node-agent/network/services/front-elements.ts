@@ -1,4 +1,4 @@
-/** A front → the elements that it has in the maps of the rule table. Pure. */
+/** Computes a frontend's elements in the maps of the rule table. Pure. */
 import { containsIp, type IpRange, ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { endText } from './kept-slots.js';
@@ -6,16 +6,19 @@ import type { PickChain } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 
-/** As nftables reads them. */
+/** Protocol names in nftables syntax. */
 const protocols = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
 
-/** `map key` → value, each as nftables reads it; '' for what is in a set. */
+/** `map key` → value, in nftables syntax. The value is '' for set elements. */
 export type Elements = ReadonlyMap<string, string>;
 
 export const frontKey = ({ address, protocol, port }: Pick<Frontend, 'address' | 'protocol' | 'port'>): string =>
   `${address} . ${protocols[protocol]} . ${port}`;
 
-/** `numberOf`: of an end, for clients that stay with it: the same while the end is there, and never another's. */
+/**
+ * `numberOf` returns an endpoint's id for session affinity. The id is stable while the endpoint exists and is never
+ * reused.
+ */
 export function elementsOf(front: Frontend, driver: ServiceDriver, numberOf: (end: string) => number): Elements {
   const { ends, endsFromInside = [], affinitySeconds = 0, whenEmpty, sources = [] } = front;
   const [key, digit] = [frontKey(front), digitOf(front.address)];
@@ -37,7 +40,7 @@ export function elementsOf(front: Frontend, driver: ServiceDriver, numberOf: (en
   return elements;
 }
 
-/** Without those that lie in others, since a set refuses ranges that overlap. */
+/** Drops ranges that are contained in others, because an nftables set rejects overlapping ranges. */
 function widest(sources: readonly string[]): readonly string[] {
   const ranges = [...new Set(sources)].flatMap((source) => parseIpRange(source) ?? []);
   const isInside = (range: IpRange) =>
@@ -45,7 +48,7 @@ function widest(sources: readonly string[]): readonly string[] {
   return [...new Set(ranges.filter((range) => !isInside(range)).map(ipRangeText))];
 }
 
-/** Which chains pick its ends, by the maps that lead there. */
+/** Returns the chains that select the frontend's endpoints, keyed by the verdict map that jumps to each. */
 export function chainsOf(
   { address, ends, endsFromInside = [], affinitySeconds }: Frontend,
   driver: ServiceDriver,

@@ -1,6 +1,6 @@
 /**
- * Answers load balancers that ask which nodes have ends of a Service (`healthCheckNodePort`), as kube-proxy does: 200 where there are some, 503 where there are none, on whatever
- * path they ask.
+ * Serves a Service's `healthCheckNodePort` for load balancers, as kube-proxy does: on any path, responds 200 if this
+ * node has ready endpoints and 503 otherwise.
  */
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '../../../runtime/process/logger.js';
@@ -21,12 +21,12 @@ export interface HealthChecksParts {
 
 export class HealthChecks {
   readonly #checks = new Map<string, Check>();
-  /** Whether the machine's rules are as they should be. */
+  /** Whether the machine's Service rules are in sync. */
   isHealthy = false;
 
   constructor(private readonly parts: HealthChecksParts) {}
 
-  /** Whenever a Service or its ends are others. */
+  /** Call whenever a Service or its endpoints change. */
   note(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
     const port = service?.healthCheckNodePort;
     const before = this.#checks.get(key);
@@ -41,7 +41,7 @@ export class HealthChecks {
     for (const [key, check] of this.#checks) this.#close(key, check);
   }
 
-  /** By address, since a port more makes no other end, nor does another family. */
+  /** Counts distinct addresses of one family, so that a pod with several ports or families counts once. */
   #countOf(slices: readonly EndpointSliceItem[]): number {
     const ends = slices.flatMap((slice) => (slice.family === slices[0]?.family ? slice.ends : []));
     return new Set(

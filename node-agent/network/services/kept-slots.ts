@@ -1,9 +1,9 @@
-/** Keeps ends in their slots while others come and go, so that a change of one is a change of few elements. Pure. */
+/** Keeps endpoints in stable slots, so that adding or removing one changes only a few map elements. Pure. */
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 
 export const endText = ({ address, port }: ServiceEndpoint): string => `${address} . ${port}`;
 
-/** `ends`, in an order as near to that of `before` as can be; themselves where they are so. */
+/** Orders `ends` as closely as possible to `before`. Returns `ends` itself if it is already in that order. */
 export function inSlotsOf(
   before: readonly ServiceEndpoint[],
   ends: readonly ServiceEndpoint[],
@@ -26,7 +26,7 @@ function placedBeside(
   const filled: (ServiceEndpoint | undefined)[] = slots.map((end) => end ?? added.shift());
   const all = [...filled, ...added];
   while (all.length > 0 && all.at(-1) === undefined) all.pop();
-  // What is last moves to where one has gone.
+  // Fill each gap with the last endpoint.
   for (let slot = 0; slot < all.length; slot++) {
     if (all[slot] !== undefined) continue;
     all[slot] = all.pop();

@@ -1,4 +1,7 @@
-/** The ports at which programs of a machine listen, as the kernel lists them (`/proc/net/tcp` and its like): what is sent to them stays theirs. */
+/**
+ * Lists the ports on which local processes listen, from `/proc/net/tcp` and related files, so that Troupe's rules do
+ * not take over their traffic.
+ */
 import { readFile } from 'node:fs/promises';
 
 const FILES = [
@@ -8,18 +11,19 @@ const FILES = [
   { file: '/proc/net/udp6', protocol: 'UDP', state: '07' },
 ];
 
-/** `80/TCP`, for those that answer at one of these addresses. */
+/** Returns the ports, such as `80/TCP`, that are bound to one of these addresses or to the wildcard address. */
 export async function listeningPorts(addresses: readonly string[]): Promise<ReadonlySet<string>> {
   const found = await Promise.all(
     FILES.map(async ({ file, protocol, state }) => {
-      const table = await readFile(file, 'utf8').catch(() => ''); // A kernel without IPv6 has two of them.
+      // The IPv6 files are missing on a kernel without IPv6.
+      const table = await readFile(file, 'utf8').catch(() => '');
       return portsIn(table, state, addresses).map((port) => `${port}/${protocol}`);
     }),
   );
   return new Set(found.flat());
 }
 
-/** Addresses are hexadecimal numbers of four bytes, each in the machine's order. Pure. */
+/** Parses a socket table, whose addresses are hexadecimal 32-bit words in host byte order. Pure. */
 export function portsIn(table: string, state: string, addresses: readonly string[]): number[] {
   const own = new Set(addresses.map(hexOf));
   return table

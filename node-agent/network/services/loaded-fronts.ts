@@ -1,6 +1,6 @@
 /**
- * What the rule table has, as this agent has made it: nobody reads it back, since that takes seconds where there is much. Only the fronts are kept. Their elements are several times as
- * large, and are made anew when a front changes.
+ * Tracks what this agent has loaded into the rule table. The table is never read back, which takes seconds when it is
+ * large. Only the frontends are cached; their elements are several times larger and are recomputed on each change.
  */
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { changeCommands } from './element-changes.js';
@@ -10,18 +10,18 @@ import { type PickChain, rulesOf } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 
-/** End → its number, by which clients that stay know it. */
+/** Endpoint → its id for session affinity. */
 type EndNumbers = ReadonlyMap<string, number>;
 
 const NOTHING: Elements = new Map();
 const NONE: EndNumbers = new Map();
-/** Their commands are made together: those of all would be as much memory again. */
+/** The number of frontends rendered per batch. Rendering all at once would double the memory use. */
 const FRONTS_AT_ONCE = 250;
 
 export class LoadedFronts {
-  /** With their ends in the slots that they have. */
+  /** The frontends, with their endpoints in slot order. */
   readonly #fronts = new Map<string, Frontend>();
-  /** Of fronts with affinity alone. */
+  /** Only for frontends with session affinity. */
   readonly #numbers = new Map<string, EndNumbers>();
   readonly #chains = new Set<PickChain>();
   #lastNumber = 0;
@@ -31,7 +31,7 @@ export class LoadedFronts {
     private readonly driver: ServiceDriver = 'nftables',
   ) {}
 
-  /** Commands that make the front so. */
+  /** Returns the commands that add or update a frontend. */
   put(front: Frontend): string[] {
     const key = frontKey(front);
     const before = this.#elementsOf(key);
@@ -47,14 +47,14 @@ export class LoadedFronts {
     return changeCommands(this.table, before, NOTHING);
   }
 
-  /** These are all that there are. Nobody is told before `all`. */
+  /** Replaces all frontends. Produces no commands; call `all` for those. */
   replace(fronts: readonly Frontend[]): void {
     this.#fronts.clear();
     this.#numbers.clear();
     for (const front of fronts) this.#place(frontKey(front), front);
   }
 
-  /** For a table that has nothing yet, piece by piece. */
+  /** Yields the commands that fill an empty table. */
   *all(): Generator<string> {
     this.#chains.clear();
     for (const front of this.#fronts.values()) yield* this.#newChains(front);
@@ -82,7 +82,7 @@ export class LoadedFronts {
     return front ? elementsOf(front, this.#driverOf(front), (end) => numbers.get(end)!) : NOTHING;
   }
 
-  /** IPVS leads IPv4 alone. */
+  /** IPVS handles only IPv4. */
   #driverOf({ address }: Frontend): ServiceDriver {
     return digitOf(address) === 6 ? 'nftables' : this.driver;
   }

@@ -1,22 +1,22 @@
 /**
- * Ports that Services want at the machine's own addresses, beside those where its programs listen. A program keeps its port: a Service that takes 22 must not lock out whoever
- * runs the machine.
+ * Resolves port conflicts between Services and local processes on the machine's own addresses. The process wins: a
+ * Service on port 22 must not lock out the administrator.
  */
 import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
 import { portText } from '../../../networking/services/frontends.js';
 
 export interface MachinePortsParts {
   readonly addresses: readonly string[];
-  /** Where programs listen, such as `80/TCP`. */
+  /** Returns the ports on which local processes listen, such as `80/TCP`. */
   listening(): Promise<ReadonlySet<string>>;
-  /** Told of ports that Services can't have here, each time when these are others. */
+  /** Called whenever the list of conflicting ports changes. */
   onTaken(ports: readonly string[]): void;
 }
 
 const NONE: ReadonlySet<string> = new Set();
 
 export class MachinePorts {
-  /** Service → its ports that programs have. */
+  /** Service → those of its ports that local processes use. */
   readonly #takenOf = new Map<string, readonly string[]>();
   #listening = NONE;
   #told = '';
@@ -27,7 +27,10 @@ export class MachinePorts {
     return this.#listening;
   }
 
-  /** Before the rules of these Services are made. Answers those that now have ports of the machine again, or have them no more. */
+  /**
+   * Refreshes the listening ports; call before computing rules. If they changed, returns the Services whose rules must
+   * be recomputed.
+   */
   async look(): Promise<readonly string[]> {
     if (this.#takenOf.size === 0) return [];
     const before = this.#listening;
@@ -36,7 +39,10 @@ export class MachinePorts {
     return isSame ? [] : [...this.#takenOf.keys()];
   }
 
-  /** Its ends are asked too, since a pod of the machine's network may itself be who listens. */
+  /**
+   * Records a Service's port conflicts. A port does not conflict if the listener is the Service's own host-network
+   * endpoint.
+   */
   note(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
     if (!service || !this.#isHere(service)) {
       this.#takenOf.delete(key);
@@ -59,7 +65,7 @@ export class MachinePorts {
     this.parts.onTaken(taken);
   }
 
-  /** A load balancer may get the address once its ports are free here. */
+  /** Every LoadBalancer Service counts, because it may be given this machine's address once its ports are free. */
   #isHere({ type, externalIPs = [] }: ServiceItem): boolean {
     return type === 'LoadBalancer' || externalIPs.some((address) => this.parts.addresses.includes(address));
   }

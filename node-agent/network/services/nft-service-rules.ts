@@ -1,4 +1,4 @@
-/** Fronts by nftables, difference by difference. */
+/** Implements Service frontends with nftables, applying changes incrementally. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
@@ -9,7 +9,7 @@ import { digitOf, type FamilyDigit } from './rule-families.js';
 import { type TablePlace, tableText } from './rule-table.js';
 import type { ServiceRules } from './service-rules.js';
 
-/** What is longer goes to a process of its own, which reads it as a file. */
+/** Longer batches go to a separate `nft -f` process instead of the interactive session. */
 const LINE_CHARS_MAX = 32_768;
 const NOBODY: ReadonlySet<string> = new Set();
 
@@ -18,7 +18,7 @@ type FilledSet = `${'bridged' | 'elsewhere'}${FamilyDigit}`;
 export class NftServiceRules implements ServiceRules {
   readonly #loaded: LoadedFronts;
   readonly #session: NftSession;
-  /** Sets of nftables that are filled while they are in use. */
+  /** The contents of the address sets that change at run time. */
   readonly #sets = new Map<FilledSet, ReadonlySet<string>>();
 
   constructor(
@@ -57,7 +57,7 @@ export class NftServiceRules implements ServiceRules {
     this.#session.end();
   }
 
-  /** Whatever is wrong with the table, all of it in one transaction puts it right. */
+  /** If the incremental update fails, reloads the whole table in one transaction. */
   async #run(commands: readonly string[]): Promise<void> {
     try {
       const isLong = commands.reduce((sum, { length }) => sum + length, 0) > LINE_CHARS_MAX;
@@ -80,7 +80,7 @@ export class NftServiceRules implements ServiceRules {
     for (const command of this.#loaded.all()) yield `${command}\n`;
   }
 
-  /** Where pods have no IPv6, neither have Services. */
+  /** Drops IPv6 frontends if pods have no IPv6. */
   #known(fronts: readonly Frontend[]): readonly Frontend[] {
     return this.place.six ? fronts : fronts.filter(({ address }) => digitOf(address) === 4);
   }

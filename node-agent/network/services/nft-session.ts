@@ -1,16 +1,17 @@
 /**
- * One `nft -i` that stays while there are changes: one takes it a millisecond, where a new process would first read all that is there. Each line is one transaction. nft says
- * nothing of what went well, so each is followed by a question whose answer shows that it is done.
+ * Keeps an `nft -i` process running while rules are changing. A change then takes a millisecond, whereas a new process
+ * would first read the whole ruleset. Each line is one transaction. nft prints nothing on success, so each line is
+ * followed by a query whose output signals completion.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import { programPath, runProgram } from '../machine-program.js';
 
 const ANSWER_MS = 20_000;
-/** An idle machine gets the process's 3 MB back. */
+/** An idle session is closed to free the process's 3 MB. */
 const IDLE_MS = 60_000;
 const WORDS_MAX = 2_000;
-/** nft remembers each line, for a person's arrow keys: a process that was told so much makes room for a new one. */
+/** nft keeps every line in its history, so the process is replaced after this many characters. */
 const TOLD_MAX = 4_000_000;
 
 interface Waiting {
@@ -32,8 +33,8 @@ export class NftSession {
   ) {}
 
   /**
-   * One at a time. Rejects with nft's words where it refuses, and where the table is gone, which is all that is asked without commands. The next call begins a new process if this
-   * one has ended.
+   * Runs the commands as one transaction. Calls must not overlap. Rejects with nft's message if a command fails or the
+   * table is missing; an empty list only checks for the table. Starts a new process if the previous one has exited.
    */
   async run(commands: readonly string[]): Promise<void> {
     if (commands.length === 0 && !this.#process) return this.#ask();
@@ -52,7 +53,7 @@ export class NftSession {
     if (this.#told > TOLD_MAX) this.end();
   }
 
-  /** It ends once it has done what it was told. Repeatable. */
+  /** Lets the process exit after it has run its pending commands. Idempotent. */
   end(): void {
     this.#idle?.cancel();
     this.#process?.stdin?.end();
@@ -69,7 +70,8 @@ export class NftSession {
 
   #start(): ChildProcess {
     this.#told = 0;
-    // Errors come among the answers, so that their order tells whose they are. With a home it would leave all its lines in the user's .nft.history.
+    // Merge stderr into stdout, so that the order shows which command an error belongs to. HOME is overridden because
+    // nft would write every line to ~/.nft.history.
     const started = spawn('/bin/sh', ['-c', 'HOME=/dev/null exec "$0" -i 2>&1', this.program], {
       stdio: ['pipe', 'pipe', 'ignore'],
     });
@@ -77,7 +79,7 @@ export class NftSession {
       if (this.#process === started) this.#fail('nft has ended');
     };
     started.on('error', ended).on('exit', ended);
-    started.stdin.on('error', () => {}); // Its exit says so, too.
+    started.stdin.on('error', () => {}); // The exit handler reports the failure.
     started.stdout.on('data', (text: Buffer) => this.#read(text.toString()));
     started.unref();
     return started;
@@ -85,7 +87,7 @@ export class NftSession {
 
   #read(text: string): void {
     this.#output += text;
-    const isLost = this.#output.includes(`${this.#question}\n`); // It only repeats what it refuses.
+    const isLost = this.#output.includes(`${this.#question}\n`); // nft echoes only the commands that fail.
     const isDone = /\bset asked \{[^}]*\}\s*\}\s*$/.test(this.#output);
     if (isLost && /\^\s*$/.test(this.#output)) this.#settle(new Error(`the table is gone: ${this.#words}`));
     else if (isDone) this.#settle(/\bError: /.test(this.#output) ? new Error(this.#words) : undefined);

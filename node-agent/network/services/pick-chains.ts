@@ -1,6 +1,7 @@
 /**
- * Chains that pick one of so many ends. They exist once per number, never per front. The number of the end is a connection's mark, because packets' marks steer routes, and because
- * nft can add no rule later for a map whose keys are typed by an expression. Pure.
+ * Chains that select one of N endpoints. There is one chain per N, shared by all frontends. The selected index is
+ * stored in the conntrack mark, because packet marks affect routing, and because nft cannot later add rules for a map
+ * whose key type is an expression. Pure.
  */
 import { type FamilyDigit, frontOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 
@@ -10,7 +11,7 @@ export type PickChain =
   | `stick4_${number}_${number}`
   | `stick6_${number}`;
 
-/** All nodes of all clusters lead the same client alike. */
+/** A fixed seed, so that all nodes hash a client to the same slot. */
 const SEED = 84;
 
 export function rulesOf(chain: PickChain): readonly string[] {
@@ -25,8 +26,9 @@ export function rulesOf(chain: PickChain): readonly string[] {
 const leadBy = (family: RuleFamily, map: string) => `dnat ${family.ip} to ${frontOf(family)} . ct mark map @${map}`;
 
 /**
- * A client that stays is known by the number of its end, which is never given out again. `update` keeps the value that is there, so a client of an end that has gone is forgotten
- * first. nft 1.0 fails where such a key has more than four words, so clients with IPv6 are led by their address instead: some go elsewhere when the ends are others.
+ * Implements session affinity by mapping each client to its endpoint's id, which is never reused. `update` keeps an
+ * existing value, so the entry for a removed endpoint is deleted first. nft 1.0 fails on such keys if they exceed four
+ * 32-bit words, so IPv6 clients are hashed by source address instead, and some move when the endpoints change.
  */
 function stickRules(count: string, seconds: string): readonly string[] {
   const [family, front] = [ruleFamilies[4], frontOf(ruleFamilies[4])];

@@ -1,4 +1,4 @@
-/** What nftables calls things of either family of addresses. Names of sets, maps and chains end with its digit. Pure. */
+/** nftables keywords for each address family. The names of sets, maps and chains carry the family's digit. Pure. */
 
 export type FamilyDigit = 4 | 6;
 
@@ -15,5 +15,5 @@ export const ruleFamilies: Readonly<Record<FamilyDigit, RuleFamily>> = {
 
 export const digitOf = (address: string): FamilyDigit => (address.includes(':') ? 6 : 4);
 
-/** A packet's destination, as a key of the maps of fronts. */
+/** Returns the expression for a packet's destination, which is the key of the frontend maps. */
 export const frontOf = ({ ip }: RuleFamily): string => `${ip} daddr . meta l4proto . th dport`;

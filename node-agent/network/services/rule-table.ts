@@ -1,6 +1,8 @@
 /**
- * The table of nftables that leads from fronts to their ends. Its chains know no Service: what a front does stands in flat maps, so that 10,000 of them cost no more rules than
- * one, and a change is a few elements. With IPVS, it leads to that, and refuses and masks as ever. Each family of addresses has the same sets and rules. Pure.
+ * Renders the nftables table that forwards frontends to their endpoints. The chains do not depend on any Service:
+ * frontends are elements of flat maps, so 10,000 need no more rules than one, and a change touches a few elements. With
+ * IPVS, the table hands traffic to IPVS and still rejects and masquerades. Both address families have the same sets and
+ * rules. Pure.
  */
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import { linkEnd, tunnelEnd } from '../machines/peer-lines.js';
@@ -8,36 +10,37 @@ import { frontOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 
 export interface PodsPlace {
-  /** The addresses of this machine's pods. */
+  /** This machine's pod range. */
   readonly pods: string;
-  /** All addresses that one of them may have. */
+  /** Every address in the pod range. */
   readonly podAddresses: readonly string[];
-  /** Of Services. Several clusters may have the same on one machine, so only the cluster's own pods are led from there. */
+  /** The Service range. Clusters on one machine may share it, so it is translated only for this cluster's pods. */
   readonly services: string;
-  /** The machine, as its pods see it. Nobody else reaches it there: the API may listen. */
+  /** The machine's address on the pod network. Only local pods can reach it, so the API may listen there. */
   readonly gateway: string;
 }
 
 export interface TablePlace extends PodsPlace {
-  /** Named with the cluster's id: others have theirs. */
+  /** Includes the cluster id, since each cluster has its own table. */
   readonly table: string;
   readonly driver: ServiceDriver;
-  /** The same with addresses of IPv6, where the cluster has them. */
+  /** The IPv6 equivalents, in a dual-stack cluster. */
   readonly six?: PodsPlace | undefined;
-  /** How the names of pods' interfaces begin. The kernel itself sees to it that pods speak for themselves, but for IPv6. */
+  /** The name prefix of pod interfaces. Also used to drop spoofed IPv6 sources; for IPv4, rp_filter does that. */
   readonly interfaces?: string | undefined;
 }
 
-/** Of connections that IPVS leads. Numbers of ends, which nftables gives as marks, stay below. */
+/** The conntrack mark of connections that IPVS handles. Endpoint ids, which are also stored as marks, stay below it. */
 const LED = '0x40000000';
-/** Of packets that must not be passed on, since IPVS sees only what is for the machine itself. */
+/** The packet mark for local delivery. IPVS sees only packets that are routed to the machine itself. */
 export const LOCAL_MARK = '0x02000000';
 
 type Family = RuleFamily & PodsPlace;
 
 /**
- * No pod has the first and the last address of a range: from there machines ask each other which way works. Whoever is asked must see that address. A question may leave before the
- * other's range is known here, and the kernel would mask all later ones as it did the first.
+ * Exempts path probes from connection tracking. They are sent from the first and last address of the pod range, and the
+ * peer must see that source. A probe sent before the peer's range is known would be masqueraded, and conntrack would
+ * then do the same to all later probes.
  */
 function unmasked({ ip, pods }: Family): string {
   const range = parseIpRange(pods)!;
@@ -45,13 +48,17 @@ function unmasked({ ip, pods }: Family): string {
 }
 
 /**
- * An address of this machine's range that no pod has would take the default route, out of the machine, and its client would wait in vain. What was led to an end is left alone, since
- * it is led elsewhere when that end is known to be gone.
+ * Rejects traffic to unassigned addresses of the local pod range, which would otherwise follow the default route and
+ * leave the client to time out. DNATed connections are exempt, because they are redirected once their endpoint is known
+ * to be gone.
  */
 const vacant = ({ ip, digit }: Family, interfaces: string): string =>
   `${ip} daddr @pods${digit} fib daddr type != local oifname != "${interfaces}*" goto refuse`;
 
-/** Everything but the elements of fronts. An address of IPv4 of a Service that is the machine's own is served here, as the one of DNS is. */
+/**
+ * Renders the whole table except the frontends' elements. An IPv4 Service address that is assigned to the machine, such
+ * as that of DNS, is delivered locally.
+ */
 export function tableText(place: TablePlace): string {
   const { table, six, driver, interfaces } = place;
   const families: Family[] = [{ ...place, ...ruleFamilies[4] }, ...(six ? [{ ...six, ...ruleFamilies[6] }] : [])];
@@ -67,7 +74,8 @@ export function tableText(place: TablePlace): string {
   chain guard {
     ${each((family) => {
       const { ip, digit } = family;
-      // For `meta l4proto` beside ranges, nft 1.0.6 has the bytes of a single byte swapped, which new kernels refuse.
+      // Uses `ct protocol`: with `meta l4proto` in a concatenation of ranges, nft 1.0.6 emits a one-byte byte swap,
+      // which recent kernels reject.
       const source = `${ip} daddr . ct protocol . th dport . ${ip} saddr`;
       return [`ct state new ${frontOf(family)} @ranged${digit} ${source} != @allowed${digit} drop`];
     })}
@@ -160,7 +168,7 @@ function setsText({ digit, type, pods, podAddresses, services }: Family): string
   ].join('\n  ');
 }
 
-/** For clients that stay, and for IPVS. */
+/** Maps for session affinity and the set for IPVS. */
 const mapsOfIpv4: readonly string[] = [
   'map slots4 { type ipv4_addr . inet_proto . inet_service . mark : mark; }',
   'map known4 { type ipv4_addr . inet_proto . inet_service . mark : ipv4_addr . inet_service; }',
@@ -176,7 +184,10 @@ const ownNameChain = (interfaces: string): string => `
 
 const FRONT = frontOf(ruleFamilies[4]);
 
-/** They come after the choice that nftables makes for clients from inside: what it has led is no front any more. IPVS leads IPv4 alone, and nftables the rest. */
+/**
+ * These chains run after nftables has handled in-cluster clients, so connections that are already DNATed match no
+ * frontend. IPVS handles only IPv4, and nftables the rest.
+ */
 const IPVS_CHAINS = `
   chain lead {
     ${FRONT} @served4 ct mark set ${LED}

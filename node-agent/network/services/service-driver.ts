@@ -1,10 +1,13 @@
-/** What picks the end of a connection to a Service: rules of nftables, or IPVS, the kernel's own load balancer. */
+/**
+ * The mechanism that selects the endpoint for a connection to a Service: nftables rules or IPVS, the kernel's load
+ * balancer.
+ */
 import { programPath } from '../machine-program.js';
 import { hasIpvs } from './ipvs/ipvs-support.js';
 
 export type ServiceDriver = 'nftables' | 'ipvs';
 
-/** For a node that has had none: IPVS where the machine has it, and nobody else uses it. */
+/** Returns the default driver for a node that has none yet: IPVS if it is available and unused, otherwise nftables. */
 export async function usualDriver(): Promise<ServiceDriver> {
   if (!programPath('ipvsadm') || !(await hasIpvs())) return 'nftables';
   const { isIpvsFree } = await import('./ipvs/open-ipvs.js');

@@ -1,4 +1,7 @@
-/** Keeps a machine's rules as the feeds of Services and their ends have them. What changes while the machine works is taken together. */
+/**
+ * Keeps the machine's rules in sync with the Service and EndpointSlice feeds. Changes that arrive during an update are
+ * batched.
+ */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import {
@@ -45,13 +48,13 @@ export class ServiceFollower {
   readonly #slices: SubscribedFeed<EndpointSliceItem>;
   readonly #zones: SubscribedFeed<string>;
   readonly #slicesOf: SlicesByService;
-  /** What the rules have. */
+  /** The frontends that the rules implement. */
   #claims = new FrontendClaims();
   readonly #changed = new Set<string>();
-  /** What the rules have yet to hear of pods besides this machine's own. */
+  /** Pending updates of the pod addresses outside this machine's pod range. */
   readonly #others = new Map<'setBridged' | 'setElsewhere', ReadonlySet<string>>();
   #isLoaded = false;
-  /** The last failure, and the last change that came through. */
+  /** The last error, and (`#changedMs`) the time of the last successful change. */
   #problem: string | undefined;
   #changedMs: number | undefined;
   #working: Promise<void> | undefined;
@@ -69,7 +72,8 @@ export class ServiceFollower {
     this.#zones.onChange((nodes) => {
       if (nodes.includes(parts.place.node)) this.#wake([...this.#services.items.keys()]);
     });
-    this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.update(key))); // Others may hear them already.
+    // The feeds may already have items.
+    this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.update(key)));
   }
 
   setBridged(addresses: ReadonlySet<string>): void {
@@ -82,12 +86,12 @@ export class ServiceFollower {
     this.#wake([]);
   }
 
-  /** The zone of this node; undefined while nobody has said it. */
+  /** This node's zone. Undefined if none has been received. */
   get zone(): string | undefined {
     return this.#zones.items.get(this.parts.place.node);
   }
 
-  /** What is in force. */
+  /** The currently applied state. */
   get told(): {
     readonly claims: FrontendClaims;
     readonly problem?: string | undefined;
@@ -99,7 +103,7 @@ export class ServiceFollower {
     return { claims: this.#claims, problem, changedMs: this.#changedMs };
   }
 
-  /** The rules stay as they are. */
+  /** Leaves the rules in place. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#checkSoon?.cancel();
@@ -112,17 +116,18 @@ export class ServiceFollower {
   #wake(services: readonly string[]): void {
     for (const service of services) this.#changed.add(service);
     const isKnown = this.#services.position !== INITIAL_POSITION && this.#slices.position !== INITIAL_POSITION;
-    if (this.#working || this.#stopped || !isKnown) return; // Before that, what an earlier agent has left is right.
+    // Keep the previous agent's rules until both feeds have synced.
+    if (this.#working || this.#stopped || !isKnown) return;
     this.#working = this.#work().finally(() => {
       this.#working = undefined;
       const hasMore = this.#isCheckDue || this.#changed.size + this.#others.size > 0;
-      if (this.#isLoaded && hasMore) this.#wake([]); // Else later: it has just failed.
+      if (this.#isLoaded && hasMore) this.#wake([]); // After a failure, the periodic check retries.
     });
   }
 
   async #work(): Promise<void> {
     const { rules, logger } = this.parts;
-    await Promise.resolve(); // Both feeds may have something in this turn.
+    await Promise.resolve(); // Batch updates from both feeds in the same tick.
     try {
       const isCheckDue = this.#isCheckDue;
       this.#isCheckDue = false;
@@ -141,7 +146,7 @@ export class ServiceFollower {
     this.#checkLater();
   }
 
-  /** Changes don't put it off: in a busy cluster it would never come. */
+  /** Changes do not reset the timer; otherwise the check would never run in a busy cluster. */
   #checkLater(): void {
     if (!this.#stopped) this.#checkSoon ??= this.parts.clock.after(CHECK_MS, () => this.#check());
   }

@@ -1,17 +1,17 @@
-/** The port to whatever leads a machine's connections from fronts to their ends. Calls follow each other: none begins before the last one's answer. */
+/** The port for forwarding a machine's connections from frontends to endpoints. Calls must not overlap. */
 import type { Frontend } from '../../../networking/services/frontends.js';
 
 export interface ServiceRules {
-  /** All that there is: replaces what an earlier agent has left, while connections go on. Repeatable. */
+  /** Loads all frontends, replacing a previous agent's rules without breaking connections. Idempotent. */
   load(fronts: readonly Frontend[]): Promise<void>;
-  /** After `load`. `fronts` are new or others than before; `gone` are no more. */
+  /** Applies changes after `load`. `fronts` were added or modified; `gone` were removed. */
   change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void>;
-  /** Addresses of the cluster's pods that Docker has numbered. */
+  /** Sets the addresses of the cluster's pods that are on Docker's bridge. */
   setBridged(addresses: ReadonlySet<string>): Promise<void>;
-  /** Ranges of the cluster's pods on other machines. */
+  /** Sets the cluster's pod ranges on other machines. */
   setElsewhere(ranges: ReadonlySet<string>): Promise<void>;
-  /** Puts right what others may have done: some clear all rules of a machine. */
+  /** Repairs external changes, since some tools flush all of a machine's rules. */
   check(): Promise<void>;
-  /** The rules stay. */
+  /** Releases resources and leaves the rules in place. */
   end(): void;
 }

@@ -1,6 +1,7 @@
 /**
- * Makes clients go to the ends that are there. The kernel leads a flow of UDP to where it began for as long as packets come, so a DNS client, say, would go on asking a pod that has
- * gone. Connections of TCP end, but one that was never answered is kept for two minutes: whoever tries again from the same port, as busy clients do, would be led there, too.
+ * Deletes conntrack entries for removed endpoints. The kernel keeps a UDP flow on its first endpoint for as long as
+ * packets arrive, so a DNS client, for example, would keep querying a deleted pod. An unanswered TCP connection is
+ * tracked for two minutes, so a busy client that reuses the source port would also be sent to the old endpoint.
  */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
@@ -10,14 +11,17 @@ import { runProgram } from '../machine-program.js';
 import { sources } from '../perl/sources.mjs';
 import { frontKey } from './front-elements.js';
 
-/** Clients may have tried just before an end left, and a pod that ends answers for a while: all that left in this time are looked at together. */
+/**
+ * How long a removed endpoint keeps being swept. Clients may have connected just before its removal, and a terminating
+ * pod responds for a while. All endpoints removed within this time are swept together.
+ */
 const LEFT_MS = 40_000;
 const SOON_MS = 1_000;
 const AGAIN_MS = 5_000;
 
 export class StaleFlows {
   readonly #waiting = new Map<string, Frontend>();
-  /** End → when it may be forgotten. */
+  /** Removed endpoint → when to stop sweeping it. */
   readonly #left = new Map<string, number>();
   #lookMs = Number.POSITIVE_INFINITY;
   #look: Timer | undefined;
@@ -29,7 +33,9 @@ export class StaleFlows {
     private readonly logger: Logger,
   ) {}
 
-  /** After the rules have them. `left`: ends of TCP that they had before. Nobody waits for it. */
+  /**
+   * Schedules a cleanup in the background; call after the rules are updated. `left` lists the removed TCP endpoints.
+   */
   end(fronts: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
     for (const front of fronts) if (front.protocol === 'UDP') this.#waiting.set(frontKey(front), front);
     if (this.#waiting.size > 0 && !this.#isWorking) void this.#work();
@@ -78,7 +84,7 @@ export class StaleFlows {
   }
 }
 
-/** Answers how many there were. Rejects where the machine has no perl, or the agent no right to it. */
+/** Returns the number of deleted entries. Rejects if perl is missing or the agent lacks permission. */
 export async function endStaleFlows(
   fronts: readonly Pick<Frontend, 'address' | 'port' | 'ends' | 'endsFromInside'>[],
   left: readonly string[] = [],

@@ -1,6 +1,8 @@
 /**
- * Fronts by IPVS: the kernel's load balancer picks the end, and the same table of nftables as without it does all the rest. The kernel is asked what it has at each load and
- * check, so that what others did is put right, and connections outlive the agent. A change goes by what is remembered, since the kernel can only list all Services at once.
+ * Implements Service frontends with IPVS. The kernel's load balancer selects the endpoint, and the usual nftables table
+ * does everything else. Each load and check reads the kernel's state, so external changes are repaired and connections
+ * survive an agent restart. Incremental changes use the cached state, because the kernel can only list all virtual
+ * servers at once.
  */
 import { readFile } from 'node:fs/promises';
 import type { Frontend } from '../../../../networking/services/frontends.js';
@@ -13,10 +15,10 @@ import { SERVERS_FILE } from './ipvs-support.js';
 
 export class IpvsServiceRules implements ServiceRules {
   readonly #fronts = new Map<string, Frontend>();
-  /** What the kernel has, by names. */
+  /** The kernel's virtual servers, by name. */
   #servers = new Map<string, VirtualServer>();
 
-  /** `refusing`: the rules around it, made for this driver. */
+  /** `refusing` is the accompanying nftables rule set, built for the IPVS driver. */
   constructor(
     private readonly table: string,
     private readonly refusing: ServiceRules,
@@ -31,7 +33,10 @@ export class IpvsServiceRules implements ServiceRules {
     await this.#remove(before.filter((name) => !names.has(name)));
   }
 
-  /** Whoever is led to IPVS finds ends there. What the kernel refuses has been changed by others. */
+  /**
+   * Updates IPVS before nftables, so that traffic sent to IPVS always finds endpoints. A rejected change means that the
+   * cached state is outdated, and triggers a full sync.
+   */
   async change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
     await this.#lead(this.#note(fronts)).catch(() => this.#leadAll());
     await this.refusing.change(fronts, gone);
@@ -47,7 +52,7 @@ export class IpvsServiceRules implements ServiceRules {
     return this.refusing.setElsewhere(ranges);
   }
 
-  /** Ends that have left go here once their last client has. */
+  /** Also removes draining endpoints once their last connection has closed. */
   async check(): Promise<void> {
     await this.#leadAll();
     await this.refusing.check();
@@ -57,7 +62,7 @@ export class IpvsServiceRules implements ServiceRules {
     this.refusing.end();
   }
 
-  /** The rules around it lead the other family themselves. */
+  /** Records and returns the IPv4 frontends. The nftables rules handle IPv6. */
   #note(fronts: readonly Frontend[]): readonly Frontend[] {
     const known = fronts.filter(isLed);
     for (const front of known) this.#fronts.set(frontKey(front), front);
@@ -89,7 +94,7 @@ export class IpvsServiceRules implements ServiceRules {
 
 const isLed = ({ address }: Frontend): boolean => digitOf(address) === 4;
 
-/** What an agent has led by this table; nothing where there is none. */
+/** Returns the names of the virtual servers that this table sends traffic to, or none if the table does not exist. */
 export async function servedBy(table: string): Promise<readonly string[]> {
   const text = await runProgram('nft', ['list', 'set', 'inet', table, 'served4']).catch(() => '');
   return Array.from(text.matchAll(/(\d[\d.]+) \. (\w+) \. (\d+)/g), ([, address, protocol, port]) => {
@@ -98,7 +103,7 @@ export async function servedBy(table: string): Promise<readonly string[]> {
   });
 }
 
-/** By their names. Repeatable. */
+/** Removes virtual servers by name. Idempotent. */
 export async function removeServers(names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
   const there = await loadedServers();
@@ -108,7 +113,7 @@ export async function removeServers(names: readonly string[]): Promise<void> {
 export const loadedServers = async (): Promise<Map<string, VirtualServer>> =>
   serversIn(await readFile(SERVERS_FILE, 'utf8').catch(() => ''));
 
-/** It skips what it can't do and ends well all the same, so each word of it is a failure. */
+/** `ipvsadm --restore` skips failing lines and still exits with 0, so any output is treated as a failure. */
 async function restore(lines: readonly string[]): Promise<void> {
   if (lines.length === 0) return;
   const said = await runProgram('sh', ['-c', 'exec ipvsadm --restore 2>&1'], `${lines.join('\n')}\n`);

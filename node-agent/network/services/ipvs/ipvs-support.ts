@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { runProgram } from '../../machine-program.js';
 
-/** What IPVS leads; only there while the kernel has it. */
+/** Lists the virtual servers. Exists only while the IPVS module is loaded. */
 export const SERVERS_FILE = '/proc/net/ip_vs';
 
-/** It is a module, which nobody may have needed yet. */
+/** Tries to load the module if it is not loaded yet. */
 export async function hasIpvs(): Promise<boolean> {
   if (!existsSync(SERVERS_FILE)) await runProgram('modprobe', ['ip_vs']).catch(() => undefined);
   return existsSync(SERVERS_FILE);

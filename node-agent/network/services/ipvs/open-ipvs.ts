@@ -1,4 +1,4 @@
-/** What IPVS needs of a machine besides its own table, set up and taken away. */
+/** Sets up and removes the sysctls and routing rules that IPVS needs. */
 import { access, constants, writeFile } from 'node:fs/promises';
 import { programPath, runProgram } from '../../machine-program.js';
 import { LOCAL_MARK } from '../rule-table.js';
@@ -6,21 +6,28 @@ import type { ServiceRules } from '../service-rules.js';
 import { IpvsServiceRules, loadedServers, removeServers, servedBy } from './ipvs-service-rules.js';
 import { hasIpvs } from './ipvs-support.js';
 
-/** Connections get other addresses as those of nftables do; those whose end has gone, and clients that stay with one that is leaving, are led anew. */
+/**
+ * Enables conntrack, so that nftables can apply SNAT to IPVS connections. Also expires connections to removed endpoints
+ * and session affinity to draining ones.
+ */
 const SETTINGS = ['conntrack', 'expire_nodest_conn', 'expire_quiescent_template'].map(
   (name) => `/proc/sys/net/ipv4/vs/${name}`,
 );
 
 /**
- * Packets of Services are for the machine itself, though it has none of their addresses: so it doesn't answer for them on its network, nor do its programs. The first rule is for
- * the way back, by which the kernel judges where a packet came from.
+ * The routing table that delivers marked Service packets locally. The Service addresses are not assigned to the
+ * machine, so it does not answer ARP for them and local processes do not serve them. The first rule covers the
+ * reverse-path lookup by which the kernel validates a packet's source.
  */
 const ROUTES = '8484';
 const MARK = `${LOCAL_MARK}/${LOCAL_MARK}`;
-/** By their priorities. */
+/** Policy routing rules, by priority. */
 const RULES = { 83: `iif lo fwmark ${MARK} lookup main`, 84: `fwmark ${MARK} lookup ${ROUTES}` };
 
-/** Repeatable. `refusing`: the rules around it. Throws where something is missing or another cluster has it, with the remedy. */
+/**
+ * Idempotent. `refusing` is the accompanying nftables rule set. Throws, naming the fix, if a prerequisite is missing or
+ * another cluster uses IPVS.
+ */
 export async function openIpvs(table: string, refusing: ServiceRules): Promise<ServiceRules> {
   if (!programPath('ipvsadm')) throw new Error('ipvsadm missing (Debian: ipvsadm)');
   if (!(await hasIpvs())) throw new Error('this kernel has no IPVS: --service-driver nftables does without');
@@ -35,7 +42,10 @@ export async function openIpvs(table: string, refusing: ServiceRules): Promise<S
   return new IpvsServiceRules(table, refusing);
 }
 
-/** The settings are those of the whole machine: keepalived or a Swarm would get them, too. In a container they may be out of reach. */
+/**
+ * Whether IPVS is unused and configurable. Its sysctls are machine-wide and would also affect keepalived or Docker
+ * Swarm. Inside a container they may be read-only.
+ */
 export async function isIpvsFree(): Promise<boolean> {
   try {
     for (const file of SETTINGS) await access(file, constants.W_OK);
@@ -45,13 +55,13 @@ export async function isIpvsFree(): Promise<boolean> {
   }
 }
 
-/** Those of clusters that lead to it, also while they have no Service. */
+/** Returns the tables of the clusters that use IPVS, even if they have no Services. */
 async function tablesWithIpvs(): Promise<readonly string[]> {
   const tables = (await runProgram('nft', ['list', 'chains', 'inet'])).split(/^table inet /m);
   return tables.flatMap((text) => (text.includes('\tchain lead_pre {') && /^troupe-\S+/.exec(text)?.[0]) || []);
 }
 
-/** Nothing of what this table has led there stays. Repeatable. */
+/** Removes this table's virtual servers and the IPVS routing rules. Idempotent. */
 export async function leaveIpvs(table: string): Promise<void> {
   if (!(await tablesWithIpvs()).includes(table)) return;
   await removeServers(await servedBy(table));

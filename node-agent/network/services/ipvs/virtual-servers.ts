@@ -1,18 +1,18 @@
-/** Fronts as the kernel's load balancer has them (`/proc/net/ip_vs`), and the lines by which ipvsadm makes them so. Pure. */
+/** Parses the virtual servers in `/proc/net/ip_vs` and computes the ipvsadm commands that update them. Pure. */
 import type { Protocol } from '../../../../schemas/messages/service-feeds.js';
 import type { ServiceEndpoint } from '../../../../networking/services/choose-endpoints.js';
 import type { Frontend } from '../../../../networking/services/frontends.js';
 
 export interface LoadedEnd {
-  /** 0: it gets no new clients. */
+  /** An endpoint with weight 0 gets no new connections. */
   readonly weight: number;
-  /** Of all kinds, also those that are ending. */
+  /** Active and inactive (closing) connections. */
   readonly connections: number;
 }
 
 export interface VirtualServer {
   readonly affinitySeconds: number;
-  /** `10.200.0.5:8080` → what the kernel says of it. */
+  /** Endpoint, such as `10.200.0.5:8080` → its state in the kernel. */
   readonly ends: ReadonlyMap<string, LoadedEnd>;
 }
 
@@ -20,12 +20,12 @@ type Place = Pick<Frontend, 'address' | 'protocol' | 'port'>;
 
 const OPTIONS: Readonly<Record<Protocol, string>> = { TCP: '-t', UDP: '-u', SCTP: '--sctp-service' };
 
-/** `-t 10.96.0.5:80`, as ipvsadm names it. */
+/** Returns the name in ipvsadm syntax, such as `-t 10.96.0.5:80`. */
 export const serverName = ({ address, protocol, port }: Place): string => `${OPTIONS[protocol]} ${address}:${port}`;
 
 const endName = ({ address, port }: ServiceEndpoint): string => `${address}:${port}`;
 
-/** By their names. */
+/** Parses `/proc/net/ip_vs` into virtual servers, keyed by name. */
 export function serversIn(table: string): Map<string, VirtualServer> {
   const servers = new Map<string, VirtualServer>();
   let ends = new Map<string, LoadedEnd>();
@@ -45,19 +45,20 @@ export function serversIn(table: string): Map<string, VirtualServer> {
 
 const isProtocol = (word: string): word is Protocol => word in OPTIONS;
 
-/** `0A600005:0050`. */
+/** Decodes a hexadecimal address and port, such as `0A600005:0050`. */
 function placeOf(hex: string): string {
   const [address = '', port = ''] = hex.split(':');
   return `${(address.match(/../g) ?? []).map((byte) => Number.parseInt(byte, 16)).join('.')}:${Number.parseInt(port, 16)}`;
 }
 
-/** Clients may come to it at any time, and only the kernel knows when the last one has left. */
+/** Both states assume an open connection, since only the kernel knows when the last one has closed. */
 const SERVING: LoadedEnd = { weight: 1, connections: 1 };
 const LEAVING: LoadedEnd = { weight: 0, connections: 1 };
 
 /**
- * What becomes of `there` for this front; undefined where nothing is left. An end that leaves gets no new clients, and goes once the kernel has said that it has none. Those of UDP know
- * no end, so they are led to another at once.
+ * Returns the desired virtual server for a frontend, given the current one (`there`), or undefined if it has no
+ * endpoints. A removed endpoint drains: it gets no new connections and is deleted once the kernel reports none. UDP
+ * flows never close, so UDP endpoints are deleted immediately.
  */
 export function serverAfter(front: Frontend, there: VirtualServer | undefined): VirtualServer | undefined {
   const ends = new Map(front.ends.map((end) => [endName(end), SERVING]));
@@ -66,7 +67,7 @@ export function serverAfter(front: Frontend, there: VirtualServer | undefined): 
   return ends.size > 0 ? { affinitySeconds: front.affinitySeconds ?? 0, ends } : undefined;
 }
 
-/** Ends that serve come first, so that there is one at each moment. */
+/** Returns the ipvsadm commands for an update. Serving endpoints come first, so that one is available at all times. */
 export function linesBetween(
   name: string,
   before: VirtualServer | undefined,
