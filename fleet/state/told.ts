@@ -20,6 +20,9 @@ export const STARTING = 'starting';
 /** Programs that say when they are ready. */
 const saying = /^(host|gateway|node): (.*\S)/;
 
+/** Version 0.1.0 sends no readiness notification, only this line. */
+const releasedReadyLine = / ready after /;
+
 const fileIn = (data: string): string => path.join(data, 'machine', 'told.json');
 
 export class ToldFile {
@@ -39,9 +42,16 @@ export class ToldFile {
     const [, error] = /^(?:troupe|error): (.*)/.exec(words) ?? [];
     const heard = { ...last, [program]: words };
     if (words === STARTING) this.#told = { ready: others, last, failed: failedOthers };
-    else if (/ ready after /.test(words))
-      this.#told = { ready: [...others, program], last: heard, failed: failedOthers };
     else this.#told = { ready, last: heard, failed: error === undefined ? failed : { ...failed, [program]: error } };
+    if (releasedReadyLine.test(words)) this.markReady(program);
+    else this.#write();
+  }
+
+  /** Records a process's readiness notification. */
+  markReady(name: string): void {
+    const { ready, last, failed = {} } = this.#told;
+    const { [name]: _, ...failedOthers } = failed;
+    this.#told = { ready: [...ready.filter((other) => other !== name), name], last, failed: failedOthers };
     this.#write();
   }
 

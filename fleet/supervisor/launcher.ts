@@ -14,7 +14,9 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
+import { isReadyNotification, READY_FD_VARIABLE } from '../../server/process/readiness.js';
 import type { Launcher, ProcessSpec, RunningProcess } from './supervisor.js';
 import { STARTING } from '../state/told.js';
 
@@ -26,6 +28,7 @@ export class ProcessLauncher implements Launcher {
     /** Each process has a subdirectory of this directory, named after it. */
     private readonly folder: string,
     private readonly log: (line: string) => void,
+    private readonly onReady: (name: string) => void,
   ) {}
 
   writeFiles({ name, user, files }: ProcessSpec): void {
@@ -59,10 +62,14 @@ export class ProcessLauncher implements Launcher {
     const child = spawn(command!, args, {
       cwd: path.join(this.folder, program.name),
       detached: true, // Ctrl-C must reach only this process, which stops the others in order.
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+      env: { ...process.env, [READY_FD_VARIABLE]: '3' },
     });
-    for (const stream of [child.stdout, child.stderr])
+    for (const stream of [child.stdout!, child.stderr!])
       createInterface(stream).on('line', (line) => this.log(`${program.name}: ${line}`));
+    createInterface(child.stdio[3] as Readable).on('line', (line) => {
+      if (isReadyNotification(line)) this.onReady(program.name);
+    });
     return {
       exited: waitForExit(child),
       kill: (signal) => void child.kill(signal),

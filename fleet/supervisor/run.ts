@@ -43,7 +43,7 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
       told.hear(line);
       life.progress.say(line);
     };
-    const launcher = new ProcessLauncher(data, say);
+    const launcher = new ProcessLauncher(data, say, (name) => told.markReady(name));
     const supervisor = new Supervisor({ launcher, clock: life.clock, say });
     await new FleetMachine(folder, supervisor, runtime, life).start();
     life.progress.say(`Started the processes of ${machine} in cluster ${cluster}.`);

@@ -14,6 +14,7 @@ import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { loadGatewayCertificates, openServiceAccountTokens } from './cluster-certificates.js';
 import { openBus, openStore, retryUntilAvailable } from './connections.js';
 import { BoundObjectChecker } from '../auth/bound-objects.js';
+import { takeReadinessNotifier } from '../process/readiness.js';
 import { createContainer } from '../wiring/wiring.js';
 import { ClusterGateway } from './cluster-gateway.js';
 import type { ServedApi } from './cluster-gateway.js';
@@ -33,11 +34,13 @@ export interface GatewayOptions extends ClusterOptions, AccessFlags {
 const defaultApi = { host: '127.0.0.1', port: 6443 };
 
 export function runGateway(options: GatewayOptions): Promise<void> {
+  const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('gateway', options.data, async (life) => {
     const served = await startGateway(options, life);
     life.progress.say(`Gateway ${processName(options)} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
     life.progress.say(`  API         ${served.url}\n  kubeconfig  ${served.kubeconfigPath}`);
     if (served.notice !== undefined) life.progress.say(`\n${served.notice}`);
+    notifyReady();
   });
 }
 

@@ -27,6 +27,7 @@ import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-poo
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
 import { ChaosDoor } from '../process/chaos-door.js';
+import { takeReadinessNotifier } from '../process/readiness.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { createContainer } from '../wiring/wiring.js';
 import { recordChaos } from './chaos-permission.js';
@@ -57,6 +58,7 @@ export interface HostOptions
 }
 
 export function runHost(options: HostOptions): Promise<void> {
+  const notifyReady = takeReadinessNotifier(process.env);
   const scheduler = loadSchedulerConfiguration(options);
   return runUntilSignal('host', options.data, async (life) => {
     const name = processName(options);
@@ -68,6 +70,7 @@ export function runHost(options: HostOptions): Promise<void> {
     const { auditedClient } = await loadAudit(options, life);
     await startHostProcess(options, name, { ...hosting, auditedClient }, scheduler, false);
     life.progress.say(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
+    notifyReady();
   });
 }
 

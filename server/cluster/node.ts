@@ -16,6 +16,7 @@ import { openBus } from './connections.js';
 import { DeferredBus } from '../../bus/deferred-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { ProcessContext } from '../process/process-ports.js';
+import { takeReadinessNotifier } from '../process/readiness.js';
 import { removeRunFile, writeRunFile } from '../process/run-file.js';
 import { resolveServiceRange, warnIfServiceRangeChanged } from './node-service-range.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
@@ -29,6 +30,7 @@ export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistra
 }
 
 export function runNode(options: NodeOptions): Promise<void> {
+  const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('node', options.data, async (life) => {
     const name = processName(options);
     const machineOptions = await resolveMachineOptions(options, life.dataFolder, life.progress);
@@ -72,6 +74,7 @@ export function runNode(options: NodeOptions): Promise<void> {
     const nodes =
       machine.nodeNames.length === 1 ? `Node ${machine.nodeNames[0]}` : `${machine.nodeNames.length} simulated nodes`;
     life.progress.say(`${nodes} of cluster ${options.cluster} ready after ${sinceStart()}.`);
+    notifyReady();
   });
 }
 

@@ -11,19 +11,25 @@ export interface SourceFile {
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-const rooms = ['schemas', 'bus', 'runtime', 'actors', 'node-agent', 'gateway', 'cli', 'bench', 'test'];
+const foundation = ['schemas', 'networking', 'bus', 'runtime'];
+const components = ['admission', 'actors', 'node-agent', 'gateway'];
+const product = [...foundation, ...components, 'client', 'server', 'fleet', 'cli'];
+const rooms = [...product, 'tools', 'bench', 'test'];
 
-/** What each room may import of ours. */
+/** The top-level directories that each one may import, besides itself. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
-  schemas: ['schemas'],
-  bus: ['schemas', 'bus'],
-  runtime: ['schemas', 'bus', 'runtime'],
-  actors: ['schemas', 'bus', 'runtime', 'actors'],
-  'node-agent': ['schemas', 'bus', 'runtime', 'node-agent'],
-  gateway: ['schemas', 'bus', 'runtime', 'gateway'],
-  cli: ['schemas', 'bus', 'runtime', 'actors', 'node-agent', 'gateway', 'cli'],
+  schemas: [],
+  networking: ['schemas'],
+  bus: ['schemas'],
+  client: ['schemas'],
+  runtime: ['schemas', 'networking', 'bus'],
+  ...Object.fromEntries(components.map((name) => [name, foundation])),
+  server: [...foundation, ...components],
+  fleet: [...foundation, ...components, 'client', 'server'],
+  cli: product,
+  tools: product,
+  test: [...product, 'tools'],
   bench: rooms,
-  test: rooms.filter((room) => room !== 'bench'),
 };
 
 /** Rooms in actors/ that don't know each other. */
@@ -32,16 +38,16 @@ const strangers = ['controllers', 'scheduler', 'resources', 'node-links'];
 /** Packages that only one place may import. */
 const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[] = [
   { name: /^(msgpackr|@nats-io\/.*)$/, where: /^bus\// },
-  { name: /^ioredis$/, where: /^runtime\/(snapshots|shards|keeper)\// },
+  { name: /^ioredis$/, where: /^(runtime\/(snapshots|shards)|fleet\/failover)\// },
   { name: /^lmdb$/, where: /^runtime\/snapshots\// },
   { name: /^dockerode$/, where: /^node-agent\/containers\/(docker|local-image)/ },
-  { name: /^tsyringe$/, where: /^cli\/wiring\.ts$/ },
-  { name: /^commander$/, where: /^cli\// },
+  { name: /^tsyringe$/, where: /^server\// },
+  { name: /^commander$/, where: /^(cli|tools|server\/flags|fleet\/settings)\// },
 ];
 
-const portRooms = /^(schemas|actors|runtime|gateway|node-agent\/agent)\//;
+const portRooms = /^(schemas|networking|admission|actors|runtime|gateway|node-agent\/(pod|node|feeds))\//;
 /** The adapters of the ports, what talks to sockets, and what runs at build time only. */
-const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/|schemas\/(openapi\/generat|protobuf\/import-))/;
+const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/)/;
 const pastThePorts =
   /\b(Date\.now|new Date\(\)|performance\.now|setTimeout|setInterval|setImmediate|process\.nextTick|Math\.random|randomUUID|randomBytes|process\.env)\b/;
 
@@ -67,7 +73,7 @@ export function brokenArrows(file: SourceFile): string[] {
 function whyNotOurs(from: string, target: string): string | undefined {
   const [room = '', part = ''] = from.split('/');
   const [targetRoom = '', targetPart = ''] = target.split('/');
-  if (!mayImport[room]?.includes(targetRoom)) return `${room} doesn't know ${targetRoom}`;
+  if (room !== targetRoom && !mayImport[room]?.includes(targetRoom)) return `${room} doesn't know ${targetRoom}`;
   const areStrangers =
     room === 'actors' &&
     targetRoom === 'actors' &&

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
+import { directoryCycles, fileCycles } from '../harness/import-cycles.js';
 import { brokenArrows, importsOf, packageOf, root, sourceFiles, unportedUses } from '../harness/source-rules.js';
 
 const files = sourceFiles();
@@ -18,6 +19,26 @@ const namedIn = (text: string): string[] => [...text.matchAll(/^\| `([^`]+)` \|/
 test('nobody imports against the arrows, and what one place keeps is imported only there', (t) => {
   t.true(files.length > 100, 'the sources were found');
   t.deepEqual(files.flatMap(brokenArrows), []);
+});
+
+test('no files and no directories import each other at run time', (t) => {
+  const product = files.filter(({ name }) => !/^(test|bench)\//.test(name));
+  t.deepEqual(fileCycles(product), []);
+  t.deepEqual(directoryCycles(product), []);
+});
+
+test('a cycle is found through several files, but not through an import of types', (t) => {
+  const cycle = (last: string) => [
+    { name: 'server/a/one.ts', text: "import { x } from '../b/two.js';" },
+    { name: 'server/b/two.ts', text: "await import('../c/three.js');" },
+    { name: 'server/c/three.ts', text: last },
+  ];
+  t.is(fileCycles(cycle("import { x } from '../a/one.js';")).length, 1);
+  t.deepEqual(fileCycles(cycle("import { x } from '../a/other.js';")), []);
+  t.deepEqual(directoryCycles(cycle("import { x } from '../a/other.js';")), [
+    'server/a → server/b → server/c → server/a',
+  ]);
+  t.deepEqual(directoryCycles(cycle("import type { X } from '../a/one.js';")), []);
 });
 
 test('time, chance and the environment come through ports', (t) => {
@@ -60,7 +81,7 @@ test('the package depends on nothing but native code, because the rest is in its
 
 test('what runs outside of build and tests is among the dependencies at run time', (t) => {
   const [, atRunTime] = page.split(/^## /m);
-  const atBuildTime = /^(test|bench|cli\/package)\/|^schemas\/openapi\/generator\//;
+  const atBuildTime = /^(test|bench|tools)\//;
   const imported = files
     .filter(({ name }) => !atBuildTime.test(name))
     .flatMap(({ text }) => importsOf(text.replace(/import type [^;]*;/g, '')));

@@ -9,6 +9,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { isReadyNotification } from '../../server/process/readiness.js';
 import { address6Of, balancerAddresses, controlPlaneAddress, machineAddress, routerAddress } from './addresses.js';
 import type { LabNetwork } from './lab-network.js';
 
@@ -26,8 +27,6 @@ export interface MachinePlan {
   readonly programs: 'run_control_plane' | 'run_node' | 'run_bare';
   /** Environment variables for those processes. */
   readonly settings: Readonly<Record<string, string>>;
-  /** Matches the log once the machine is ready. */
-  readonly isReady: RegExp;
 }
 
 export interface ControlPlaneOptions {
@@ -51,7 +50,6 @@ export function controlPlanePlan(parts: ControlPlaneOptions): MachinePlan {
       LAB_BALANCERS: balancerAddresses,
       ...(parts.serviceCidr !== undefined && { LAB_SERVICES: parts.serviceCidr }),
     },
-    isReady: /^Gateway .* ready after/m,
   };
 }
 
@@ -62,7 +60,6 @@ export function workerPlan(number: number): MachinePlan {
     address: machineAddress(number),
     programs: 'run_node',
     settings: {},
-    isReady: /^Node .* ready after/m,
   };
 }
 
@@ -86,7 +83,6 @@ export function barePlan(number: number, { hasEngine, programFolders = [], envir
       LAB_ENGINE: hasEngine ? 'yes' : 'no',
       PATH: [process.env['PATH'] ?? '', ...programFolders].join(':'),
     },
-    isReady: new RegExp(`^${name} is up`, 'm'),
   };
 }
 
@@ -146,11 +142,11 @@ export class LabMachine {
   /** Resolves when the machine is ready. Rejects with the last line of its log if it powers off or times out. */
   async ready(): Promise<void> {
     for (const end = Date.now() + startDeadlineMs; ; await pause(pollIntervalMs)) {
-      const log = readFileSync(path.join(this.folder, 'log'), { encoding: 'utf8', flag: 'a+' });
-      // The log can be complete before the process ID arrives, which commands need to enter the machine.
-      if (this.#state !== 'starting' && this.plan.isReady.test(log)) return;
+      const read = (name: string) => readFileSync(path.join(this.folder, name), { encoding: 'utf8', flag: 'a+' });
+      // The machine can be ready before the process ID arrives, which commands need to enter the machine.
+      if (this.#state !== 'starting' && read('ready').split('\n').some(isReadyNotification)) return;
       if (this.#state !== 'off' && Date.now() < end) continue;
-      throw new Error(`${this.plan.name} did not start: ${log.trim().split('\n').at(-1)}`);
+      throw new Error(`${this.plan.name} did not start: ${read('log').trim().split('\n').at(-1)}`);
     }
   }
 

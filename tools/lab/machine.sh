@@ -73,14 +73,16 @@ run_control_plane() {
   "$LAB_NATS" -a 0.0.0.0 -p 4222 &
   "$LAB_REDIS" --dir "$LAB_FOLDER/redis" --bind 127.0.0.1 --appendonly yes --appendfsync always --save '' &
   troupe host --bus "$LAB_BUS" --store $store --data "$LAB_FOLDER/host" --load-balancer-pool "$LAB_BALANCERS" &
+  export TROUPE_READY_FD=8
   troupe gateway --bus "$LAB_BUS" --store $store --data "$LAB_FOLDER/gateway" --api "0.0.0.0:$LAB_API_PORT" \
-    ${LAB_SERVICES:+--service-cidr "$LAB_SERVICES"} &
+    ${LAB_SERVICES:+--service-cidr "$LAB_SERVICES"} 8>> "$LAB_FOLDER/ready" &
 }
 
 run_node() {
   start_engine "$LAB_FOLDER" -H unix:///run/docker.sock --exec-opt native.cgroupdriver=cgroupfs
   export DOCKER_HOST="unix://$LAB_FOLDER/docker.sock"
-  until troupe node --bus "$LAB_BUS" --runtime docker --data "$LAB_FOLDER/node"; do sleep 1; done &
+  export TROUPE_READY_FD=8
+  until troupe node --bus "$LAB_BUS" --runtime docker --data "$LAB_FOLDER/node" 8>> "$LAB_FOLDER/ready"; do sleep 1; done &
 }
 
 # A machine as its buyer gets it, with servers' programs but nothing of Troupe. What is written to its /etc and /var/lib is its own, and outlives power cuts.
@@ -98,6 +100,7 @@ run_bare() {
   # What a service manager does at boot.
   if [ -e /etc/troupe/fleet.json ]; then troupe run & fi
   echo "$LAB_NAME is up"
+  echo '{"event":"ready"}' >> "$LAB_FOLDER/ready"
 }
 
 troupe() {

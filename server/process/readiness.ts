@@ -1,0 +1,30 @@
+/**
+ * How a server process tells its parent that it is ready. The parent names an inherited file descriptor in
+ * TROUPE_READY_FD, and the process writes one line of JSON to it and closes it.
+ */
+import { closeSync, writeSync } from 'node:fs';
+
+export const READY_FD_VARIABLE = 'TROUPE_READY_FD';
+
+/** Read once and removed from the environment, because this process's own children do not inherit the descriptor. */
+export function takeReadinessNotifier(environment: NodeJS.ProcessEnv): () => void {
+  const fd = Number(environment[READY_FD_VARIABLE]);
+  delete environment[READY_FD_VARIABLE];
+  return () => {
+    if (!Number.isInteger(fd) || fd < 3) return;
+    try {
+      writeSync(fd, `${JSON.stringify({ event: 'ready' })}\n`);
+      closeSync(fd);
+    } catch {
+      // The parent has exited, which is no reason to stop serving.
+    }
+  };
+}
+
+export function isReadyNotification(line: string): boolean {
+  try {
+    return (JSON.parse(line) as { event?: unknown } | null)?.event === 'ready';
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,31 @@
+import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { readTold, STARTING, ToldFile } from '../../../../fleet/state/told.js';
+import { isReadyNotification, READY_FD_VARIABLE, takeReadinessNotifier } from '../../../../server/process/readiness.js';
+
+test('a process reports readiness on the descriptor that its parent names, which its children do not learn', (t) => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-ready-'));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  const file = path.join(directory, 'ready');
+  const environment = { [READY_FD_VARIABLE]: String(openSync(file, 'w')) };
+  const notify = takeReadinessNotifier(environment);
+  t.deepEqual(environment, {} as object);
+  t.false(isReadyNotification(readFileSync(file, 'utf8')));
+  notify();
+  t.true(isReadyNotification(readFileSync(file, 'utf8')));
+});
+
+test('the supervisor records readiness from a notification, or from the line that version 0.1.0 prints', (t) => {
+  const data = mkdtempSync(path.join(tmpdir(), 'troupe-ready-'));
+  t.teardown(() => rmSync(data, { recursive: true }));
+  mkdirSync(path.join(data, 'machine'));
+  const status = new ToldFile(data);
+  status.markReady('gateway');
+  status.hear('gateway: any wording');
+  status.hear('host: Host a of cluster c is ready after 1.00 s.');
+  t.deepEqual(readTold(data).ready, ['gateway', 'host']);
+  status.hear(`gateway: ${STARTING}`);
+  t.deepEqual(readTold(data).ready, ['host']);
+});
