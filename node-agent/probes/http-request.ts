@@ -1,10 +1,10 @@
-/** The request of an httpGet, as the kubelet writes it: of a probe or of a hook. Pure. */
+/** Builds the HTTP request of an httpGet probe or hook, as the kubelet does. Pure. */
 import type { Container } from '../../schemas/meta/object.js';
 import type { HttpProbeRequest } from './probe-transport.js';
 
 export type HttpGet = NonNullable<NonNullable<Container['readinessProbe']>['httpGet']>;
 
-/** Throws Error for a name that no port of the container has. */
+/** Resolves a port number or name. Throws if the container has no port of that name. */
 export function portOf(port: number | string, container: Container): number {
   if (typeof port === 'number') return port;
   if (/^\d+$/.test(port)) return Number(port);
@@ -13,7 +13,7 @@ export function portOf(port: number | string, container: Container): number {
   return named.containerPort;
 }
 
-/** `purpose` is part of the User-Agent. Throws Error as `portOf`. */
+/** `purpose` becomes part of the User-Agent. Throws if `portOf` does. */
 export function httpRequest(
   get: HttpGet,
   container: Container,
@@ -31,7 +31,7 @@ export function httpRequest(
   };
 }
 
-/** An empty User-Agent or Accept means none. */
+/** An empty User-Agent or Accept value suppresses that header. */
 function headersOf({ httpHeaders = [] }: HttpGet, purpose: string): [string, string][] {
   const given = httpHeaders.map(({ name, value }): [string, string] => [canonical(name), value]);
   const first = (wanted: string) => given.find(([name]) => name === wanted)?.[1];
@@ -43,18 +43,21 @@ function headersOf({ httpHeaders = [] }: HttpGet, purpose: string): [string, str
   return [...left, ...own.filter(([name]) => first(name) === undefined)];
 }
 
-/** `x-my-header` is X-My-Header; what can't be a name stays as it is. */
+/** Canonicalizes a header name: `x-my-header` becomes `X-My-Header`. Invalid names are left unchanged. */
 function canonical(name: string): string {
   if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) return name;
   return name.toLowerCase().replace(/(^|-)[a-z]/g, (start) => start.toUpperCase());
 }
 
 const BROKEN = /%(?![\da-f]{2})/i;
-/** What may stand in a path as it is. */
+/** Matches paths that need no escaping. */
 const VALID_PATH = /^[\w.~!$&'()*+,;=:@[\]/%-]*$/;
 const ESCAPED = /[^\w.~$&+,/:;=@-]/gu;
 
-/** With its query, escaped where it has to be. One that is no part of a URL is taken literally, with its question mark. */
+/**
+ * Returns the path and query, escaped where necessary. Text that does not parse as a URL is escaped as a literal path,
+ * including any question mark.
+ */
 function requestPath(text: string): string {
   const [address = '', ...fragment] = text.split('#');
   const local = address.replace(/^[a-z][a-z\d+.-]*:(?=\/)/i, '').replace(/^\/\/[^/?]*/, '');
@@ -68,7 +71,7 @@ const rooted = (path: string): string => (path.startsWith('/') ? path : `/${path
 
 const hasControls = (text: string): boolean => Buffer.from(text).some((byte) => byte < 0x20 || byte === 0x7f);
 
-/** To one character per byte: what is escaped need not be UTF-8. */
+/** Decodes to bytes, because percent-escapes need not be valid UTF-8. */
 const unescaped = (path: string): Buffer =>
   Buffer.concat(
     path

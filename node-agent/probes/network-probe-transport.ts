@@ -1,4 +1,7 @@
-/** Probes over this machine's network. No certificate is verified, as in the kubelet. The only file of probes/ that uses real timers and sockets. */
+/**
+ * Runs probes over the machine's network. As in the kubelet, certificates are not verified. Unlike the probe logic,
+ * this adapter uses real timers and sockets.
+ */
 import { request as requestHttp, type IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { connect } from 'node:net';
@@ -42,7 +45,10 @@ export class NetworkProbeTransport implements ProbeTransport {
   }
 }
 
-/** Aborts one turn late: an answer that lies in the socket while this process was held up is read first, so that no pod is blamed for it. */
+/**
+ * Aborts one event loop turn after the timeout. A response that arrived while this process was stalled is read first,
+ * so the stall does not fail the probe.
+ */
 function deadline(timeoutMs: number): AbortSignal {
   const controller = new AbortController();
   const abort = () => controller.abort(new DOMException('The operation timed out', 'TimeoutError'));
@@ -52,7 +58,7 @@ function deadline(timeoutMs: number): AbortSignal {
 
 const authorityOf = (host: string, port: number): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
-/** Go's words for what Node says. */
+/** Translates Node's socket errors into Go's messages. */
 function dialError(host: string, port: number, error: Error): Error {
   const code = (error as NodeJS.ErrnoException).code;
   const words: Record<string, string> = {
@@ -69,7 +75,10 @@ function dialError(host: string, port: number, error: Error): Error {
 
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 
-/** All requests of one chain have one deadline. `redirects`: how many were followed. Rejects at the tenth, as Go does. */
+/**
+ * Follows redirects under a single deadline. `redirects` counts those followed so far. Rejects at the tenth, as Go
+ * does.
+ */
 async function follow(
   request: HttpProbeRequest,
   signal: AbortSignal,
@@ -79,7 +88,7 @@ async function follow(
   const location = answer.location;
   if (!REDIRECTS.includes(answer.status) || !location) return answer;
   const target = new URL(location, `${request.scheme}://${authorityOf(request.host, request.port)}${request.path}`);
-  // A redirect to another host counts as a success: the pod did answer.
+  // A redirect to another host counts as a success, because the pod did respond.
   if (target.hostname.replace(/^\[|\]$/g, '') !== request.host) return answer;
   if (redirects + 1 >= REDIRECTS_MAX) throw new Error(`stopped after ${REDIRECTS_MAX} redirects`);
   const scheme = target.protocol === 'https:' ? 'https' : 'http';
@@ -87,7 +96,7 @@ async function follow(
   return follow({ ...request, scheme, port, path: target.pathname + target.search }, signal, redirects + 1);
 }
 
-/** Each with all of its values, in their order. */
+/** Groups header values by name, in order. Only the first Host value is kept. */
 function headersOf({ headers }: HttpProbeRequest): Record<string, string[]> {
   const all: Record<string, string[]> = {};
   for (const [name, value] of headers) {

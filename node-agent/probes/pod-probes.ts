@@ -1,4 +1,4 @@
-/** All probes of one pod: who is probed when, and what was found. */
+/** Schedules the probes of one pod's containers and tracks their results. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
@@ -12,11 +12,11 @@ import { type Probe, type ProbeMeans, type ProbeResult, runProbe } from './run-p
 export interface PodProbesOptions extends ProbeMeans {
   readonly clock: Clock;
   readonly random: Random;
-  /** What an event is to say. */
+  /** Records an event. */
   tell(container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void;
-  /** Readiness or startedness changed. */
+  /** Called when a container's ready or started state changes. */
   onChange(): void;
-  /** Liveness or startup failed for good: the container is to be restarted. */
+  /** Called when a liveness or startup probe reaches its failure threshold, so the container must be restarted. */
   onDead(container: string, id: string, type: 'Liveness' | 'Startup', graceSeconds: number | undefined): void;
 }
 
@@ -28,7 +28,7 @@ interface Probed {
   workers: ProbeWorker[];
 }
 
-/** What the API last knew of a container that runs since before this agent: its probes needn't begin anew. */
+/** The last reported status of a container that predates this agent, so that its probe results need not be reset. */
 export interface EarlierFindings {
   readonly started: boolean;
   readonly ready: boolean;
@@ -36,7 +36,7 @@ export interface EarlierFindings {
 
 export class PodProbes implements ProbeResults {
   readonly #probed = new SparseMap<string, Probed>();
-  /** Most pods have no probes. */
+  /** Created lazily, since most pods have no probes. */
   #counts: ProbeCounts | undefined;
   #podIP = '';
 
@@ -54,12 +54,15 @@ export class PodProbes implements ProbeResults {
     return this.#counts?.all() ?? [];
   }
 
-  /** Some container isn't ready, or not yet known to be. */
+  /** Whether any probed container is not yet started or ready. */
   get isWaiting(): boolean {
     return [...this.#probed.values()].some(({ started, ready }) => !started || !ready);
   }
 
-  /** Begins probing a container that has just been seen running; does nothing for one that is probed already or has no probes. Begins anew where it is known only now what was found earlier. */
+  /**
+   * Starts probing a running container. Does nothing if the container has no probes or is already probed, unless
+   * `earlier` brings newer results, in which case probing restarts from those.
+   */
   add(
     pod: Pod,
     container: Container,
@@ -86,7 +89,7 @@ export class PodProbes implements ProbeResults {
     else this.#worker(pod, probed, 'Startup', container.startupProbe!, startedMs, false);
   }
 
-  /** Ends all probes but readiness, which goes on while a pod terminates. */
+  /** Stops all probes except readiness, which continues while the pod terminates. */
   terminate(): void {
     for (const probed of this.#probed.values()) {
       const readiness = probed.workers.filter(({ type }) => type === 'Readiness');
@@ -147,7 +150,7 @@ export class PodProbes implements ProbeResults {
       probed.ready = success;
       this.options.onChange();
     } else if (!success) {
-      worker.stop(); // Whether it is ready is still asked until it has ended.
+      worker.stop(); // The readiness probe continues until the container exits.
       this.options.onDead(probed.container.name, probed.id, type, probe.terminationGracePeriodSeconds);
     } else if (type === 'Startup') {
       worker.stop();
@@ -159,7 +162,10 @@ export class PodProbes implements ProbeResults {
   }
 }
 
-/** An agent that was killed begins with what it had saved, which may be older than what the API knows. What its own probes have found by now counts more. */
+/**
+ * Whether `earlier` should replace the current state. After a crash, the agent starts from saved state that may be
+ * older than the API's. Results of its own probes since then take precedence.
+ */
 function isBehind({ started, ready, workers }: Probed, earlier: EarlierFindings | undefined): boolean {
   const knowsMore = earlier !== undefined && ((earlier.started && !started) || (earlier.ready && !ready));
   return knowsMore && !workers.some(({ type, hasDecided }) => hasDecided && type !== 'Liveness');

@@ -1,4 +1,4 @@
-/** How often a pod's containers were probed, and how that ended. */
+/** Counts a pod's probes by container, type and result. */
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { ProbeType } from './probe-worker.js';
 import type { ProbeResult } from './run-probe.js';

@@ -1,4 +1,4 @@
-/** One probe of one running container: waits, tries, counts, and tells when the result flips. */
+/** Runs one probe of one container periodically, applies its thresholds and reports when the result changes. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Probe, ProbeResult } from './run-probe.js';
@@ -10,19 +10,19 @@ export interface ProbeWorkerOptions {
   readonly probe: Probe;
   readonly clock: Clock;
   readonly random: Random;
-  /** Monotonic. */
+  /** On the monotonic clock. */
   readonly containerStartedMs: number;
   readonly initial: boolean;
   run(): Promise<ProbeResult>;
-  /** Each failed try, in the words of the event. */
+  /** Called with the event message for each failed attempt. */
   onFailure(message: string): void;
-  /** Likewise, of a good one. */
+  /** Called with the event message for a successful attempt that has a warning. */
   onWarning(message: string): void;
-  /** The result, once the threshold is reached, when it has changed. */
+  /** Called when the threshold is reached and the result has changed. */
   onResult(success: boolean): void;
 }
 
-/** Probes of pods that start together are spread by up to this. */
+/** The maximum initial delay that spreads out the probes of pods that start together. */
 const JITTER_MS_MAX = 250;
 
 export class ProbeWorker {
@@ -32,7 +32,7 @@ export class ProbeWorker {
   #running = false;
   #success: boolean;
   #last: boolean | undefined;
-  /** It has answered often enough to be believed. */
+  /** Whether a threshold has been reached at least once. */
   hasDecided = false;
   #count = 0;
 
@@ -83,7 +83,7 @@ export class ProbeWorker {
     if (result.kind === 'failure') this.#options.onFailure(`${type} probe failed: ${result.message}`);
     if (result.kind === 'errored') {
       this.#options.onFailure(`${type} probe errored and resulted in unknown state: ${result.message}`);
-      return; // It says nothing about the container: Docker may be away.
+      return; // An error says nothing about the container: Docker may be unavailable.
     }
     const success = result.kind === 'success';
     if (result.kind === 'success' && result.warning !== undefined)
@@ -93,7 +93,7 @@ export class ProbeWorker {
     const threshold = (success ? probe.successThreshold : probe.failureThreshold) || (success ? 1 : 3);
     if (this.#count < threshold) return;
     this.hasDecided = true;
-    // A startup probe that has never passed fails without a change of its result.
+    // A startup probe begins as failed, so its failure is reported even though the result is unchanged.
     if (this.#success === success && (success || type !== 'Startup')) return;
     this.#success = success;
     this.#options.onResult(success);

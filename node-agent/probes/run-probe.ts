@@ -1,4 +1,4 @@
-/** One try of a probe's or a hook's handler. Its messages are the kubelet's. */
+/** Runs the handler of a probe or hook once. Messages match the kubelet's. */
 import type { Container } from '../../schemas/meta/object.js';
 import { type ContainerRuntime, RuntimeError } from '../containers/container-runtime.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
@@ -21,9 +21,11 @@ export interface ProbeMeans {
   readonly slots: ExecSlots;
 }
 
-/** `errored`: the try itself could not be made; told in other words, and not counted. */
+/**
+ * `errored` means that the probe could not be run. It is reported differently and does not count toward the thresholds.
+ */
 export type ProbeResult =
-  /** Good as it is, but perhaps not meant so. */
+  /** `warning` marks a success that may be unintended. */
   | { readonly kind: 'success'; readonly warning?: string }
   | { readonly kind: 'failure'; readonly message: string }
   | { readonly kind: 'errored'; readonly message: string };
@@ -31,7 +33,7 @@ export type ProbeResult =
 const success: ProbeResult = { kind: 'success' };
 const OUTPUT_CHARACTERS_MAX = 10_240;
 
-/** What can't be tried is tried again at once, so often in all. */
+/** The total number of attempts for an errored probe, which is retried immediately. */
 const TRIES_MAX = 3;
 
 /** Never rejects. */
@@ -71,7 +73,10 @@ async function attempt(work: () => Promise<void>): Promise<ProbeResult> {
   }
 }
 
-/** `$(NAME)` stands for what the container's spec itself says; a value from elsewhere is empty here, as in the kubelet. */
+/**
+ * Expands `$(NAME)` with the literal env values in the container's spec. As in the kubelet, `valueFrom` variables
+ * expand to an empty string.
+ */
 export function expandedCommand(command: readonly string[], { env }: Pick<Container, 'env'>): string[] {
   const lookUp = (name: string) => {
     const variable = env?.findLast((one) => one.name === name);

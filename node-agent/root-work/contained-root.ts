@@ -1,6 +1,7 @@
 /**
- * Root's work for an agent that isn't root. Whoever may use Docker may start a container that is root on this machine: what the agent can't do itself is done by a process in one, which is
- * started when it is first needed and ends when it has had nothing to do for a while.
+ * Runs privileged tasks for a non-root agent. Access to Docker allows starting a container that is root on the machine,
+ * so tasks that the agent cannot perform are sent to a worker in such a container. The worker starts on demand and
+ * exits when idle.
  */
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
@@ -20,7 +21,7 @@ const idleMs = 30_000;
 const worker = fileURLToPath(new URL('./root-worker.js', import.meta.url));
 
 export class ContainedRoot {
-  /** By the request's id; the answer is why it failed, if it did. */
+  /** Pending requests by id. Each resolves with an error message, or undefined on success. */
   readonly #waiting = new Map<number, PromiseWithResolvers<string | undefined>>();
   #process: Promise<RootProcess> | undefined;
   #idle: Timer | undefined;
@@ -38,10 +39,10 @@ export class ContainedRoot {
     if (why !== undefined) throw new VolumeError(why);
   };
 
-  /** A process of its own. Throws RuntimeError. */
+  /** Starts a separate root process. Throws RuntimeError. */
   readonly start: StartAsRoot = (command) => startRootProcess(this.options, command);
 
-  /** Ends the process, if there is one. What comes later starts another. */
+  /** Stops the worker, if any. A later task starts a new one. */
   end(): void {
     this.#idle?.cancel();
     this.#process?.then(({ stdin }) => stdin.end()).catch(() => {});
@@ -52,7 +53,7 @@ export class ContainedRoot {
     this.#idle?.cancel();
     const request: RootRequest = { id: ++this.#lastId, task };
     const answer = Promise.withResolvers<string | undefined>();
-    answer.promise.catch(() => {}); // It may be refused while the process is still waited for.
+    answer.promise.catch(() => {}); // The promise may be rejected while the worker is still starting.
     this.#waiting.set(request.id, answer);
     try {
       this.#process ??= this.#startWorker();
@@ -71,7 +72,7 @@ export class ContainedRoot {
     return started;
   }
 
-  /** Until it ends; answers with what it said of that. */
+  /** Dispatches replies until the worker exits, then returns its stderr. */
   async #listen({ stdout, stderr }: RootProcess): Promise<string> {
     const said = text(stderr);
     for await (const line of createInterface({ input: stdout })) {
@@ -81,7 +82,7 @@ export class ContainedRoot {
     return (await said).trim();
   }
 
-  /** Whoever waits for it is refused, unless it was to end and another has taken over. */
+  /** Rejects the pending requests, unless this worker was stopped on purpose or has been replaced. */
   #lost(process: Promise<RootProcess>, why: string): void {
     if (this.#process !== process) return;
     this.#process = undefined;
@@ -89,9 +90,9 @@ export class ContainedRoot {
   }
 }
 
-/** Answers why it failed, if it did. */
+/** Attempts the task as the current user. Returns the error message, or undefined on success. */
 async function tried(task: RootTask): Promise<string | undefined> {
-  // Folders that an ordinary user makes in a volume don't keep its group.
+  // Directories that a non-root user creates in a volume do not keep the volume's group.
   if (task.kind === 'sub-path') return 'a subPath takes root';
   return performRootTask(task).then(() => undefined, messageOf);
 }

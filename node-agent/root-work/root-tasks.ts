@@ -1,4 +1,4 @@
-/** Work on this machine that takes root. Each task is plain data and may be repeated, so an agent that isn't root can send it to a process that is. */
+/** Tasks that require root. Each is idempotent and plain data, so a non-root agent can send it to a root process. */
 import { lchown, rm } from 'node:fs/promises';
 import { type PodCgroup, applyPodCgroups } from '../cgroups/cgroup-shares.js';
 import { removePodCgroup } from '../cgroups/pod-cgroup.js';
@@ -10,25 +10,25 @@ import { isMounted, mountTmpfs, unmountBelow } from '../volumes/mounts.js';
 import { mountNfs } from '../volumes/nfs.js';
 
 export type RootTask =
-  /** Gives everything below to a group. */
+  /** Applies an fsGroup recursively. */
   | { readonly kind: 'group'; readonly path: string; readonly group: FsGroup }
-  /** Gives one file to a user. */
+  /** Changes the owner of one file. */
   | { readonly kind: 'owner'; readonly path: string; readonly uid: number }
-  /** A volume in memory, unless it is there already. */
+  /** Mounts a tmpfs volume, unless it is already mounted. */
   | { readonly kind: 'memory'; readonly path: string; readonly sizeBytes?: number; readonly group?: FsGroup }
-  /** Another machine's folder, unless it is mounted there already. */
+  /** Mounts an NFS export, unless it is already mounted. */
   | { readonly kind: 'nfs'; readonly source: string; readonly options: readonly string[]; readonly path: string }
   | { readonly kind: 'host-path'; readonly hostPath: HostPath }
-  /** Makes a part of a volume appear at `target`. */
+  /** Bind-mounts a volume's subPath at `target`. */
   | { readonly kind: 'sub-path'; readonly volume: string; readonly subPath: string; readonly target: string }
   | { readonly kind: 'unmount'; readonly path: string }
-  /** Deletes a folder after everything in it is unmounted. */
+  /** Unmounts everything in a directory, then deletes it. */
   | { readonly kind: 'remove'; readonly path: string }
-  /** Kills what runs in a container besides its own process. */
+  /** Kills a container's processes other than its main process. */
   | { readonly kind: 'kill'; readonly pid: number; readonly containerId: string }
-  /** What pods may use as a whole. */
+  /** Applies pod-level cgroup settings. */
   | { readonly kind: 'shares'; readonly pods: readonly PodCgroup[] }
-  /** The cgroup of a pod that is gone. */
+  /** Removes the cgroup of a deleted pod. */
   | { readonly kind: 'cgroup'; readonly parent: string };
 
 export type RootWork = (task: RootTask) => Promise<void>;
@@ -62,7 +62,7 @@ export async function performRootTask(task: RootTask): Promise<void> {
 }
 
 async function makeInMemory({ path, sizeBytes, group }: Extract<RootTask, { kind: 'memory' }>): Promise<void> {
-  if (await isMounted(path)) return; // It is the pod's by now, with the modes that it gave its files.
+  if (await isMounted(path)) return; // Already in use: keep the file modes that the pod has set.
   await mountTmpfs(path, sizeBytes);
   if (group) await applyFsGroup(path, group);
 }

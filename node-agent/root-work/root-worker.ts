@@ -1,4 +1,7 @@
-/** A process of root's that does what contained-root.ts sends: a task as a line of JSON on its standard input, and why it failed, if it did, as a line on its output. It ends with its input. */
+/**
+ * The root worker process of contained-root.ts. Reads one JSON task per line from stdin, writes one reply per line to
+ * stdout, and exits when stdin closes.
+ */
 import { createInterface } from 'node:readline';
 import { performRootTask, type RootTask } from './root-tasks.js';
 
@@ -9,7 +12,7 @@ export interface RootRequest {
 
 export interface RootReply {
   readonly id: number;
-  /** Absent where the task is done. */
+  /** The error message. Absent on success. */
   readonly why?: string | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Files that change all at once, as Kubernetes lays them out: the files are in a dated directory, `..data` is a link to it, and the names that users
- * see are links through `..data`. A rename of `..data` is the change.
+ * Updates a volume's files atomically, with Kubernetes' layout: the files are in a timestamped directory, `..data` is a
+ * symlink to it, and the visible names are symlinks through `..data`. Replacing `..data` commits an update.
  */
 import {
   chmod,
@@ -22,16 +22,16 @@ export interface VolumeFile {
   readonly data: Uint8Array;
   /** Permission bits. */
   readonly mode: number;
-  /** The user who should own it; the writer if absent. `prepare` has to change the owner. */
+  /** The owner's UID; defaults to the writing user. The `prepare` callback must apply it. */
   readonly owner?: number;
 }
 
-/** Relative path → file. Paths have been checked: no `..`, not absolute. */
+/** Relative path → file. Paths are already validated: they are not absolute and contain no `..`. */
 export type VolumeContent = ReadonlyMap<string, VolumeFile>;
 
 const DATA = '..data';
 
-/** Has something been written here, whole? */
+/** Whether a complete version has been written to the directory. */
 export async function hasData(directory: string): Promise<boolean> {
   return stat(join(directory, DATA)).then(
     () => true,
@@ -61,9 +61,9 @@ async function isSame(directory: string, content: VolumeContent): Promise<boolea
     const full = join(directory, path);
     const { mode, uid } = await lstat(full);
     if (wanted.owner !== undefined && uid !== wanted.owner) return false;
-    // Owners may have been given more bits for fsGroup, never fewer.
+    // fsGroup may add permission bits, but never removes any.
     if ((mode & wanted.mode) !== wanted.mode) return false;
-    const data = await readFile(full).catch(() => undefined); // Only root can read the file of another owner.
+    const data = await readFile(full).catch(() => undefined); // Only root can read another user's file.
     if (!data?.equals(wanted.data)) return false;
   }
   return true;
@@ -74,11 +74,14 @@ async function writeFiles(directory: string, content: VolumeContent): Promise<vo
     const full = join(directory, path);
     await mkdir(dirname(full), { recursive: true, mode: 0o755 });
     await writeFile(full, data);
-    await chmod(full, mode); // The umask has no say.
+    await chmod(full, mode); // Bypasses the umask.
   }
 }
 
-/** Links for new names, before anybody is told; names that are gone lose theirs. What is no link is a place where another volume is mounted. */
+/**
+ * Creates symlinks for new top-level names and removes those of deleted names. Entries that are not symlinks are mount
+ * points of other volumes, and are kept.
+ */
 async function linkNames(target: string, content: VolumeContent): Promise<void> {
   const names = new Set([...content.keys()].map((path) => path.split('/')[0] ?? path));
   for (const name of names) {
@@ -91,8 +94,9 @@ async function linkNames(target: string, content: VolumeContent): Promise<void> 
 }
 
 /**
- * Makes `target` hold exactly this content; `prepare` is run on the dated directory before it is seen. Answers whether anything changed. `timestamp` is
- * `2006_01_02_15_04_05`. Repeatable, also after a crash at any point.
+ * Makes `target` hold exactly this content and returns whether anything changed. `prepare` runs on the timestamped
+ * directory before it becomes visible. `timestamp` has the format `2006_01_02_15_04_05`. Idempotent, even after a crash
+ * at any point.
  */
 export async function writeAtomically(
   target: string,

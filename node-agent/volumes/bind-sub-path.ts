@@ -1,4 +1,4 @@
-/** A part of a volume, bound to a place of its own where containers can have it mounted. */
+/** Bind-mounts a volume's subPath at a dedicated path that containers can mount. */
 import { type FileHandle, mkdir, readlink, rmdir, stat, unlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isMounted, mountBind, unmount } from './mounts.js';
@@ -6,14 +6,14 @@ import { VolumeError } from './pod-volumes.js';
 import { openSubPath } from './sub-path.js';
 
 export interface SubPathBinding {
-  /** The volume's folder. */
+  /** The volume's directory. */
   readonly volume: string;
-  /** Below it; made where it is absent. */
+  /** Relative to the volume. Created if missing. */
   readonly subPath: string;
   readonly target: string;
 }
 
-/** Repeatable. Throws VolumeError. */
+/** Idempotent. Throws VolumeError. */
 export async function bindSubPath({ volume, subPath, target }: SubPathBinding): Promise<void> {
   const opened = await openSubPath(volume, subPath);
   try {
@@ -23,7 +23,7 @@ export async function bindSubPath({ volume, subPath, target }: SubPathBinding): 
   }
 }
 
-/** Binds what is open, unless the same is bound there already. */
+/** Bind-mounts the open file or directory, unless the same inode is already mounted at the target. */
 async function bind(opened: FileHandle, target: string): Promise<void> {
   const wanted = await opened.stat();
   if (await isMounted(target)) {
@@ -35,13 +35,13 @@ async function bind(opened: FileHandle, target: string): Promise<void> {
   await removeMountPoint(target);
   await mkdir(wanted.isDirectory() ? target : dirname(target), { recursive: true });
   if (!wanted.isDirectory()) await writeFile(target, '');
-  const self = await readlink('/proc/self'); // Our id as mount(8) finds it, which needn't be the one that we know.
+  const self = await readlink('/proc/self'); // Our PID as seen in /proc, which may differ from process.pid.
   await mountBind(`/proc/${self}/fd/${opened.fd}`, target).catch(({ message }: Error) => {
     throw new VolumeError(`cannot bind a subPath: ${message}`);
   });
 }
 
-/** Not with what is in it: the kernel refuses where something is mounted after all. */
+/** Not recursive, so that the kernel refuses if something is still mounted there. */
 async function removeMountPoint(path: string): Promise<void> {
   await rmdir(path).catch(async (error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOTDIR') await unlink(path);

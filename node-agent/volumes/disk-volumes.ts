@@ -1,4 +1,4 @@
-/** Pods' volumes and files in directories of this machine. What takes root is done by `asRoot`. */
+/** Manages pods' volumes and files in directories on this machine. Privileged operations go through `asRoot`. */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readlink } from 'node:fs/promises';
@@ -27,16 +27,18 @@ import { claimedVolumes, imageVolumes, VolumeFolders } from './volume-folders.js
 import { WrittenVolumes } from './written-volumes.js';
 
 export interface DiskVolumesOptions {
-  /** The directory that holds all pods' directories; made where it is absent. Beside it are the volumes of claims that are folders. */
+  /**
+   * The parent of all pod directories, created if missing. Directory-backed persistent volumes are stored next to it.
+   */
   readonly root: string;
   readonly clock: Clock;
-  /** For resourceFieldRef of limits that are not set. */
+  /** Supplies the value of a resourceFieldRef to an unset limit. */
   readonly allocatable: () => NodeAllocatable;
   /** Runs the tasks that require root. */
   readonly asRoot: RootWork;
   /** The agent is not root, so `asRoot` sends its tasks to a helper process. */
   readonly isRootless?: boolean;
-  /** Storage drivers; there are none where it is absent. */
+  /** The CSI drivers, if any. */
   readonly plugins?: Pick<NodePlugins, 'volumes' | 'wanted' | 'leave'> | undefined;
   /** Absent if the agent is not root. */
   readonly published?: Pick<PublishedVolumes, 'add' | 'publish' | 'remove'> | undefined;
@@ -83,7 +85,7 @@ export class DiskVolumes implements PodVolumes {
     return paths;
   }
 
-  /** Each volume for itself: that a ConfigMap is gone must not let the pod's token end. */
+  /** Refreshes each volume independently, so that a missing ConfigMap cannot let the pod's token expire. */
   async refresh(pod: Pod, sources: VolumeSources): Promise<number | undefined> {
     const volumes = await this.refreshed(pod);
     const failures: string[] = [];
@@ -100,7 +102,7 @@ export class DiskVolumes implements PodVolumes {
     return volumes.length > 0 || !isPublished ? agentLimits.configRefreshMs : undefined;
   }
 
-  /** Volumes whose content is written here, and those of storage drivers. */
+  /** Returns the volumes that need refreshing: those whose content the agent writes, and CSI volumes. */
   private async refreshed(pod: Pod): Promise<readonly Volume[]> {
     const volumes: Volume[] = [];
     for (const volume of usedVolumes(pod)) {
@@ -119,7 +121,7 @@ export class DiskVolumes implements PodVolumes {
     const digest = createHash('sha256').update(subPath).digest('hex').slice(0, 16);
     const target = join(this.pods.of(pod.metadata.uid), 'subpaths', volumeName, digest);
     const folder = volume.hostPath?.path ?? this.pods.volume(pod.metadata.uid, volumeName);
-    // Other pods have the same folder: nothing is made in it.
+    // Image directories are shared between pods, so nothing may be created in them.
     if (volume.image && !existsSync(join(folder, subPath)))
       throw new VolumeError(`subPath "${subPath}" is not in the image`);
     await this.asRoot({ kind: 'sub-path', volume: folder, subPath, target });
@@ -148,7 +150,7 @@ export class DiskVolumes implements PodVolumes {
 
   async release(podUid: string): Promise<void> {
     const parts = join(this.pods.of(podUid), 'subpaths');
-    // Parts of volumes that are bound here would keep their file systems busy.
+    // subPath bind mounts would keep the volumes' file systems busy.
     if (existsSync(parts)) await this.asRoot({ kind: 'unmount', path: parts });
     await this.options.published?.remove(podUid);
     await this.drivers.leave(podUid);
@@ -202,7 +204,7 @@ export class DiskVolumes implements PodVolumes {
     else if (volume.csi) return (await this.drivers.present(path)) ?? this.drivers.mount(pod, volume, sources, path);
     else if (volume.nfs) await this.asRoot(nfsTask(volume.nfs, path));
     else if (volume.image)
-      return path; // It is placed there before the first container that has it.
+      return path; // Populated before the first container that mounts it starts.
     else throw new VolumeError(`volumes of type ${typeOf(volume)} are not supported by this node`);
     return path;
   }

@@ -1,8 +1,8 @@
-/** What a pod may be told about itself, as env values and as files: fieldRef and resourceFieldRef. Pure. */
+/** The downward API: resolves fieldRef and resourceFieldRef for environment variables and files. Pure. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../schemas/meta/quantity.js';
 
-/** What a limit means that neither the container nor its pod has: all that the node has to give. */
+/** The node's allocatable resources, which stand in for a limit that neither the container nor its pod sets. */
 export interface NodeAllocatable {
   readonly cpuMillis: number;
   readonly memoryBytes: number;
@@ -11,12 +11,12 @@ export interface NodeAllocatable {
 
 export interface ResourceFieldSelector {
   readonly containerName?: string;
-  /** `limits.cpu`, `requests.memory`, … */
+  /** For example `limits.cpu` or `requests.memory`. */
   readonly resource: string;
   readonly divisor?: string | number;
 }
 
-/** As Go's strconv.Quote: labels and annotations in files are `key="value"`, one a line, sorted. */
+/** Formats labels or annotations as sorted `key="value"` lines, quoted like Go's strconv.Quote. */
 function formatMap(map: Readonly<Record<string, string>> = {}): string {
   return Object.keys(map)
     .sort()
@@ -45,7 +45,10 @@ const FIELDS: Readonly<Record<string, (pod: Pod) => string>> = {
 
 const SUBSCRIPT = /^metadata\.(labels|annotations)\['(.*)'\]$/;
 
-/** The value of a fieldRef; undefined for a path that is not supported. Give it a pod whose status has the addresses. */
+/**
+ * Returns the value of a fieldRef, or undefined for an unsupported path. The pod's status must already contain its IP
+ * addresses.
+ */
 export function fieldValue(pod: Pod, fieldPath: string): string | undefined {
   const subscript = SUBSCRIPT.exec(fieldPath);
   if (!subscript) return FIELDS[fieldPath]?.(pod);
@@ -66,7 +69,10 @@ function unsetValue(section: string, resource: string, node: NodeAllocatable): s
 
 const isZero = (divisor: string | number | undefined) => divisor === undefined || valueOf(divisor) === 0;
 
-/** The value of a resourceFieldRef in units of its divisor, rounded up; undefined for a container or resource that is not there. */
+/**
+ * Returns the value of a resourceFieldRef in units of its divisor, rounded up. Undefined for an unknown container or an
+ * invalid resource.
+ */
 export function resourceValue(
   pod: Pod,
   { containerName, resource, divisor }: ResourceFieldSelector,

@@ -1,4 +1,7 @@
-/** Pods' volumes that storage drivers mount. Each is linked to from the pod's own folder, as other volumes that outlive pods. */
+/**
+ * Manages pod volumes that CSI drivers mount. Like other persistent volumes, each is symlinked from the pod's
+ * directory.
+ */
 import { lstat, mkdir, readlink, rm, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
@@ -16,19 +19,24 @@ const sourcesOf = (sources: VolumeSources, { name }: Volume): CsiSources => ({
   ownershipIsSlow: () => sources.ownershipIsSlow(name),
 });
 
-/** Whether a link leads to what a driver has mounted. */
+/** Whether a symlink target is a CSI mount. */
 export const isOfDriver = (path: string): boolean => path.includes('/kubernetes.io~csi/');
 
 export class DriverVolumes {
   constructor(private readonly plugins: Pick<NodePlugins, 'volumes' | 'leave'> | undefined) {}
 
-  /** Where the volume is that `link` leads to; undefined where it has to be mounted, first or again. */
+  /**
+   * Returns the path of the mounted volume that `link` points to, or undefined if the volume must be mounted (again).
+   */
   async present(link: string): Promise<string | undefined> {
     const path = await readlink(link).catch(() => undefined);
     return path !== undefined && (await this.plugins?.volumes?.isSetUp(path)) ? path : undefined;
   }
 
-  /** `persistent`: the claim's; the pod names the driver itself where it is absent. Throws VolumeError and GrpcError. */
+  /**
+   * `persistent` is the claim's PersistentVolume, and is absent for an inline CSI volume. Throws VolumeError or
+   * GrpcError.
+   */
   async mount(
     pod: Pod,
     volume: Volume,
@@ -39,12 +47,12 @@ export class DriverVolumes {
     const csi = csiVolumeOf(pod, volume, persistent)!;
     const path = await this.#volumesFor(csi).setUp(pod, csi, sourcesOf(sources, volume), writersOf(pod));
     await mkdir(dirname(link), { recursive: true, mode: 0o755 });
-    if (await lstat(link).catch(() => undefined)) await rm(link); // Of an earlier life of the machine.
+    if (await lstat(link).catch(() => undefined)) await rm(link); // Left over from before a reboot.
     await symlink(path, link);
     return path;
   }
 
-  /** Does what is due for a volume that is mounted. */
+  /** Performs any pending maintenance of a mounted volume. */
   async refresh(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
     const claim = claimNameOf(pod, volume);
     const persistent = claim === undefined ? undefined : await sources.volume(claim);
@@ -52,7 +60,7 @@ export class DriverVolumes {
     if (csi) await this.#volumesFor(csi).refresh(pod, csi, sourcesOf(sources, volume), writersOf(pod));
   }
 
-  /** Undoes what plug-ins have done for a pod. Repeatable, where it fails. */
+  /** Tears down everything that plugins set up for a pod. Can be retried after a failure. */
   async leave(podUid: string): Promise<void> {
     await this.plugins?.leave(podUid);
   }

@@ -1,4 +1,4 @@
-/** fsGroup: the group that may use a pod's volumes. */
+/** Applies a pod's fsGroup to the files in its volumes. */
 import { chmod, lchown, lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -12,11 +12,11 @@ const PERMISSIONS = 0o7777;
 export interface FsGroup {
   readonly gid: number;
   readonly readOnly: boolean;
-  /** Nothing is done where the root directory shows that all was done before. */
+  /** Skip the volume if its root directory already has the expected group and mode. */
   readonly onRootMismatch?: boolean;
 }
 
-/** The pod's fsGroup, if it has one, for a volume that containers may write to. */
+/** Returns the pod's fsGroup settings for a writable volume, if it has an fsGroup. */
 export function writersOf({ spec }: Pod): FsGroup | undefined {
   const { fsGroup, fsGroupChangePolicy } = spec.securityContext ?? {};
   if (fsGroup === undefined) return undefined;
@@ -29,11 +29,11 @@ async function isDone(root: string, { gid, readOnly }: FsGroup): Promise<boolean
   return stat.gid === gid && (stat.mode & wanted) === wanted;
 }
 
-/** What is in a directory comes before itself: only when all is done may the root show it. */
+/** Changes a directory after its contents, so that the root matches only once everything is done. */
 async function own(path: string, group: FsGroup): Promise<void> {
   const stat = await lstat(path);
   for (const name of stat.isDirectory() ? await readdir(path) : []) {
-    // Others may be using the volume.
+    // Files may disappear, since other pods may be using the volume.
     await own(join(path, name), group).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
     });
@@ -45,7 +45,7 @@ async function own(path: string, group: FsGroup): Promise<void> {
   await chmod(path, mode); // After chown, which clears setgid.
 }
 
-/** Gives everything below `root` to the group: chgrp, g+rwX (g+rX for what is read-only), setgid on directories. Repeatable. */
+/** Recursively applies chgrp, g+rwX (g+rX if read-only), and setgid on directories. Idempotent. */
 export async function applyFsGroup(root: string, group: FsGroup): Promise<void> {
   if (group.onRootMismatch && (await isDone(root, group))) return;
   await own(root, group);

@@ -1,4 +1,4 @@
-/** hostPath volumes: the machine's own files. */
+/** Checks and creates the paths of hostPath volumes. */
 import { chmod, open, stat } from 'node:fs/promises';
 import type { Stats } from 'node:fs';
 import { makeFolder } from '../../runtime/process/make-directory.js';
@@ -33,7 +33,7 @@ async function makeFile(path: string): Promise<void> {
   await file.close();
 }
 
-/** What is there; undefined only where nothing is, and not where it can't be seen. */
+/** Returns undefined only if the path does not exist. Other errors, such as denied access, throw. */
 async function found(path: string): Promise<Stats | undefined> {
   return stat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined;
@@ -41,7 +41,10 @@ async function found(path: string): Promise<Stats | undefined> {
   });
 }
 
-/** Resolves once the path is what its `type` says; made where that says so, and for the empty type, since a mount needs something to mount. */
+/**
+ * Verifies that the path matches its `type`. A missing path is created for the `…OrCreate` types, and also for the
+ * empty type, because a mount needs a source.
+ */
 export async function prepareHostPath({ path, type = '' }: HostPath): Promise<void> {
   const present = await found(path);
   const check = CHECKS[type];

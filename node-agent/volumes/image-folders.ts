@@ -1,4 +1,7 @@
-/** Images whose files are volumes: each is unpacked once, into a folder of this machine to which the pods' volumes are links. It goes with the last of them. */
+/**
+ * Manages image volumes. Each image is unpacked once into a directory that the pods' volumes symlink to, and is deleted
+ * with the last pod that uses it.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -8,24 +11,24 @@ import type { Readable } from 'node:stream';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { VolumeError, type VolumeImage } from './pod-volumes.js';
 
-/** What an engine adds to each container, as mount points. */
+/** The stubs that the container engine adds to every container as mount points. */
 const STUB_FILES = ['.dockerenv', 'dev/console', 'etc/hostname', 'etc/hosts', 'etc/resolv.conf', 'etc/mtab'];
 const STUB_FOLDERS = ['dev/pts', 'dev/shm', 'dev', 'etc', 'proc', 'sys'];
 
 export class ImageFolders {
-  /** By folder. */
+  /** Keyed by directory. */
   readonly #unpacking = new Map<string, Promise<void>>();
-  /** Folders that are about to be linked to. */
+  /** Reference counts of the directories that are about to be linked. */
   readonly #wanted = new Map<string, number>();
 
   constructor(
     private readonly root: string,
-    /** Has the folders of all pods. */
+    /** The parent of all pod directories. */
     private readonly pods: string,
     private readonly asRoot: RootWork,
   ) {}
 
-  /** A volume that has an image keeps it, whatever has been pulled since. */
+  /** Links a volume to its image. An existing link is kept, even if a newer image has been pulled. */
   async place(link: string, image: () => Promise<VolumeImage>): Promise<void> {
     if ((await readlink(link).catch(() => undefined)) !== undefined) return;
     const found = await image();
@@ -40,7 +43,7 @@ export class ImageFolders {
     }
   }
 
-  /** Removes a pod, whose volumes are in `volumes`, and then the images that nobody else has. */
+  /** Removes a pod, whose volumes are in `volumes`, and then those of its images that no other pod uses. */
   async leave(volumes: string, removePod: () => Promise<void>): Promise<void> {
     const left = await this.#linkedFrom(volumes);
     await removePod();
@@ -58,10 +61,10 @@ export class ImageFolders {
     return targets.filter((target) => dirname(target) === this.root);
   }
 
-  /** Renamed first, so that what is half deleted is never taken for an image. */
+  /** Renames first, so that a partly deleted directory is never mistaken for an image. */
   async #remove(folder: string): Promise<void> {
     const gone = join(this.root, `.gone-${basename(folder)}`);
-    await rename(folder, gone).catch(() => {}); // An earlier attempt came as far as this.
+    await rename(folder, gone).catch(() => {}); // An earlier attempt may already have renamed it.
     await this.asRoot({ kind: 'remove', path: gone });
   }
 
@@ -80,17 +83,17 @@ export class ImageFolders {
     await mkdir(fresh, { recursive: true, mode: 0o755 });
     await image.unpack((archive) => extract(archive, fresh));
     await dropStubs(fresh);
-    await rename(fresh, folder); // Last: it says that all is there.
+    await rename(fresh, folder); // The rename marks the image as complete.
   }
 }
 
-/** With the owners that the image gives its files, where this process may do that. */
+/** Preserves the image's file owners if this process has the permission. */
 async function extract(archive: Readable, folder: string): Promise<void> {
   const tar = spawn('tar', ['-xpf', '-', '--numeric-owner', '-C', folder], { stdio: ['pipe', 'ignore', 'pipe'] });
   let why = '';
   const note = (words: string) => (why = (why + words).slice(-1_000));
   tar.stderr.on('data', (bytes: Buffer) => note(bytes.toString()));
-  tar.stdin.on('error', () => archive.resume()); // It reads no further than to the last file.
+  tar.stdin.on('error', () => archive.resume()); // tar stops reading after the last entry.
   archive.on('error', ({ message }) => {
     note(message);
     tar.kill();
@@ -100,7 +103,10 @@ async function extract(archive: Readable, folder: string): Promise<void> {
   if (code !== 0) throw new VolumeError(`an image can't be unpacked: ${why.trim()}`);
 }
 
-/** Files of the image's own have something in them, or stay because their folder does. An image's links are not followed: they would lead out of it. */
+/**
+ * Removes the engine's stubs. Non-empty files and directories belong to the image and are kept. Symlinks are not
+ * followed, because they could point outside the image.
+ */
 async function dropStubs(folder: string): Promise<void> {
   const kindOf = (name: string) => lstat(join(folder, name)).catch(() => undefined);
   for (const name of STUB_FILES) {

@@ -1,11 +1,11 @@
-/** By what this machine finds names. */
+/** Reads the machine's name resolution settings: resolv.conf and /etc/hosts. */
 import { readFile } from 'node:fs/promises';
 import { type DnsSettings, isOnlyLoopback, parseResolvConf, reachable } from './resolv-conf.js';
 
-/** systemd-resolved keeps the servers that it asks here, and puts itself into the usual file. */
+/** systemd-resolved lists its upstream servers here, and only its own stub in /etc/resolv.conf. */
 const RESOLVED_CONF = '/run/systemd/resolve/resolv.conf';
 
-/** As pods can use it. */
+/** Returns the machine's DNS settings, limited to servers that pods can reach. */
 export async function machineDns(): Promise<DnsSettings> {
   const own = parseResolvConf(await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
   if (!isOnlyLoopback(own)) return reachable(own);

@@ -1,4 +1,4 @@
-/** The machine's mounts: made and undone by mount(8), read from /proc. */
+/** Mounts and unmounts with mount(8) and umount(8), and reads the mount table from /proc. */
 import { execFile } from 'node:child_process';
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -10,7 +10,7 @@ const UNMOUNT_MS = 10_000;
 const unescaped = (path: string) =>
   path.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
 
-/** Mount points of a mountinfo text, as they are stacked: the last is on top. */
+/** Returns the mount points in a mountinfo text in stacking order: the last is on top. */
 export function mountPoints(mountinfo: string): string[] {
   return mountinfo.split('\n').flatMap((line) => {
     const point = line.split(' ')[4];
@@ -18,19 +18,19 @@ export function mountPoints(mountinfo: string): string[] {
   });
 }
 
-/** Mount points at or below a directory, innermost first; none where there is no /proc. */
+/** Returns the mount points at or below a directory, innermost first, or none on a system without /proc. */
 export async function mountsBelow(path: string): Promise<string[]> {
-  const directory = await realpath(path).catch(() => path); // The kernel knows them by their real paths.
+  const directory = await realpath(path).catch(() => path); // The kernel lists real paths.
   const text = await readFile('/proc/self/mountinfo', 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return '';
-    throw error; // Who took that for "none" would delete through them.
+    throw error; // A caller that took this for "no mounts" would delete through them.
   });
   return mountPoints(text)
     .filter((point) => point === directory || point.startsWith(`${directory}/`))
     .sort((a, b) => b.length - a.length);
 }
 
-/** Whether what is mounted in a folder appears in other namespaces of mounts, such as those of containers. */
+/** Whether mounts in a directory propagate to other mount namespaces, such as those of containers. */
 export async function isShared(path: string): Promise<boolean> {
   const real = await realpath(path);
   const lines = (await readFile('/proc/self/mountinfo', 'utf8')).split('\n').filter(Boolean);
@@ -44,7 +44,10 @@ export async function isShared(path: string): Promise<boolean> {
 
 const isIn = (path: string, folder: string) => path === folder || path.startsWith(folder === '/' ? '/' : `${folder}/`);
 
-/** Whether something is mounted at this very path. What is mounted is looked at only where its folder doesn't tell: its server may be away. */
+/**
+ * Whether the path is a mount point. Checks through the parent directory first, because accessing the mount itself can
+ * hang if its server is unavailable.
+ */
 export async function isMounted(path: string): Promise<boolean> {
   const folder = await realpath(dirname(path)).catch(() => undefined);
   const place = folder && join(folder, basename(path));
@@ -58,7 +61,7 @@ export async function mountTmpfs(path: string, sizeBytes: number | undefined): P
   await run('mount', ['-t', 'tmpfs', '-o', options.join(','), 'tmpfs', path]);
 }
 
-/** `source` is taken as it is written (`/proc/…/fd/…`), not resolved again. */
+/** `source` is used literally (`/proc/…/fd/…`) and is not resolved again. */
 export async function mountBind(source: string, path: string): Promise<void> {
   await run('mount', ['--no-canonicalize', '--bind', source, path]);
 }
@@ -72,13 +75,19 @@ export async function makeOwnPeerGroup(path: string): Promise<void> {
   await run('mount', ['--make-shared', path]);
 }
 
-/** Takes also what is still in use, or on a server that is away: it goes when its last user does. */
+/**
+ * Falls back to a lazy unmount if the mount is busy or its server is unavailable. The kernel then releases it after its
+ * last user.
+ */
 export async function unmount(path: string): Promise<void> {
   const limited = { timeout: UNMOUNT_MS, killSignal: 'SIGKILL' } as const;
   await run('umount', [path], limited).catch(() => run('umount', ['--no-canonicalize', '--lazy', path]));
 }
 
-/** Before a directory is deleted: unmounts everything in it. Throws where something stays, since deleting through a mount deletes what belongs to others. */
+/**
+ * Unmounts everything in a directory before its deletion. Throws if a mount remains, since deleting through it would
+ * destroy data that belongs elsewhere.
+ */
 export async function unmountBelow(directory: string): Promise<void> {
   for (const mounted of await mountsBelow(directory)) await unmount(mounted);
   const left = await mountsBelow(directory);

@@ -1,4 +1,4 @@
-/** Folders of NFS servers. */
+/** Mounts NFS volumes. */
 import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
@@ -8,12 +8,15 @@ import { VolumeError } from './pod-volumes.js';
 
 const run = promisify(execFile);
 
-/** A server that is away would hold up mount(8) for ever. */
+/** mount(8) would hang forever if the server is unavailable. */
 const MOUNT_MS = 120_000;
 
 type NfsTask = Extract<RootTask, { kind: 'nfs' }>;
 
-/** Pure. An address with colons stands in brackets, or mount(8) takes its first part for the whole. */
+/**
+ * Builds the mount task. IPv6 addresses are bracketed, since mount(8) would otherwise split them at the first colon.
+ * Pure.
+ */
 export function nfsTask(
   { server, path: folder, readOnly }: { readonly server: string; readonly path: string; readonly readOnly?: boolean },
   path: string,
@@ -23,7 +26,7 @@ export function nfsTask(
   return { kind: 'nfs', source: `${host}:${folder}`, options: [...(readOnly ? ['ro'] : []), ...options], path };
 }
 
-/** Repeatable. Throws VolumeError with what mount(8) says. */
+/** Idempotent. Throws VolumeError with the message of mount(8). */
 export async function mountNfs({ source, options, path }: NfsTask): Promise<void> {
   if (await isMounted(path)) return;
   await mkdir(path, { recursive: true, mode: 0o750 });

@@ -1,9 +1,15 @@
-/** Where a pod's files are: `<root>/<pod uid>/{volumes,files,subpaths}/<name>`, and those files that the agent writes and reads itself. */
+/**
+ * Defines the layout of pod directories, `<root>/<pod uid>/{volumes,files,subpaths}/<name>`, and reads and writes the
+ * files that the agent manages.
+ */
 import { chmod, mkdir, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { VolumeError } from './pod-volumes.js';
 
-/** Of volumes that the agent makes: their pod's users are unknown, and nobody else gets below the pod's folder. */
+/**
+ * The mode of volumes that the agent creates. World-writable, because the pod's users are unknown; other users cannot
+ * enter the pod's directory.
+ */
 export const VOLUME_MODE = 0o777;
 
 export class PodFolders {
@@ -26,12 +32,12 @@ export class PodFolders {
   async writeFile(podUid: string, name: string, content: string, mode: number): Promise<string> {
     const path = this.#file(podUid, name);
     await mkdir(join(this.of(podUid), 'files'), { recursive: true, mode: 0o700 });
-    await writeFile(path, content); // In place, since containers have this very file mounted.
+    await writeFile(path, content); // Written in place, because containers have this inode mounted.
     await chmod(path, mode);
     return path;
   }
 
-  /** The last `bytesMax` bytes, as kubelet reads termination messages; empty where there is no file. */
+  /** Returns the last `bytesMax` bytes, as the kubelet does for termination messages. Empty if the file is missing. */
   async readFile(podUid: string, name: string, bytesMax: number): Promise<string> {
     const file = await open(this.#file(podUid, name)).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return undefined;

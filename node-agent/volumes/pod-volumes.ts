@@ -1,28 +1,31 @@
-/** The port to a machine's directories for pods: DiskVolumes on Linux, SimulatedVolumes elsewhere. All methods are repeatable. */
+/**
+ * The port for pod volumes and files on a machine: DiskVolumes on Linux, SimulatedVolumes elsewhere. All methods are
+ * idempotent.
+ */
 import type { Readable } from 'node:stream';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 
-/** What volumes of a pod need from the API, fetched by the agent. */
+/** The API access that a pod's volumes need, provided by the agent. */
 export interface VolumeSources {
   configMap(namespace: string, name: string): Promise<ConfigMap | undefined>;
   secret(namespace: string, name: string): Promise<Secret | undefined>;
-  /** Of a claim; undefined while it has none. */
+  /** Returns a claim's PersistentVolume, or undefined while the claim is unbound. */
   volume(claim: string): Promise<PersistentVolume | undefined>;
-  /** For the storage driver of a volume of the pod, by its name there. */
+  /** Returns what the CSI driver needs for a volume, given its name in the pod. */
   driverFacts(volume: string): Promise<CsiVolumeInfo>;
-  /** Its file system is as large as it is. */
+  /** Reports that the file system has been expanded to the volume's size. */
   volumeGrown(volume: string): Promise<void>;
-  /** The pod waits, because all files of the volume are given to its group. */
+  /** Reports that the pod is delayed by applying fsGroup to the volume's files. */
   ownershipIsSlow(volume: string): void;
   token(audience: string, expirationSeconds: number): Promise<{ token: string; expiresAtMs: number }>;
 }
 
-/** An image whose files are a volume. */
+/** The image behind an image volume. */
 export interface VolumeImage {
   readonly id: string;
-  /** Hands its files over as a tar archive. */
+  /** Passes the image's files to `into` as a tar archive. */
   unpack(into: (archive: Readable) => Promise<void>): Promise<void>;
 }
 
@@ -32,30 +35,44 @@ export class VolumeError extends Error {
 }
 
 export interface PodVolumes {
-  /** Makes all volumes of the pod; answers volume name → path on the host. */
+  /** Sets up all volumes of the pod. Returns volume name → host path. */
   prepare(pod: Pod, sources: VolumeSources): Promise<ReadonlyMap<string, string>>;
-  /** Rewrites configMap, secret, projected and downwardAPI volumes whose content changed, and renews tokens (atomically: `..data`). Returns after how many ms to do it again; undefined where there are none. */
+  /**
+   * Atomically rewrites configMap, secret, projected and downwardAPI volumes whose content changed, and renews tokens.
+   * Returns the delay in ms until the next refresh, or undefined if none is needed.
+   */
   refresh(pod: Pod, sources: VolumeSources): Promise<number | undefined>;
-  /** The path to bind for a subPath of a volume, opened safely; created where absent. Throws VolumeError. */
+  /**
+   * Safely opens a volume's subPath, creating it if missing, and returns the path to bind-mount. Throws VolumeError.
+   */
   subPath(pod: Pod, volumeName: string, subPath: string): Promise<string>;
-  /** What containers have written into a file of a volume. Throws VolumeError. */
+  /** Reads a file that containers wrote to a volume. Throws VolumeError. */
   readVolume(pod: Pod, volumeName: string, path: string, bytesMax: number): Promise<string>;
-  /** A file of the pod's own (etc-hosts, resolv.conf, termination log of a container): its host path after the content is written. `mode` octal. */
+  /**
+   * Writes a file that the agent manages for the pod (etc-hosts, resolv.conf, a container's termination log) and
+   * returns its host path. `mode` holds the permission bits.
+   */
   writeFile(podUid: string, name: string, content: string, mode: number): Promise<string>;
   readFile(podUid: string, name: string, bytesMax: number): Promise<string>;
-  /** Makes a volume what an image holds, unless it is so already; only then the image is asked for. Throws what that throws, and VolumeError. */
+  /**
+   * Populates an image volume. `image` is called only if the volume is not populated yet. Throws VolumeError or the
+   * error of `image`.
+   */
   placeImage(pod: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void>;
-  /** Deletes the emptyDirs of a pod that has ended. */
+  /** Deletes the emptyDir volumes of a terminated pod. */
   removeScratch(pod: Pod): Promise<void>;
-  /** All containers of the pod have ended for good: other pods and nodes may have its disks and devices. */
+  /**
+   * Releases the pod's disks and devices to other pods and nodes. Call once all its containers have terminated
+   * permanently.
+   */
   release(podUid: string): Promise<void>;
-  /** Unmounts and deletes everything of the pod. */
+  /** Unmounts and deletes all of the pod's volumes and files. */
   remove(podUid: string): Promise<void>;
-  /** A folder that is a claim's volume, and outlives its pods: its path. Throws VolumeError. */
+  /** Creates the directory of a persistent volume, which outlives pods, and returns its path. Throws VolumeError. */
   makeFolder(folder: VolumeDirectory): Promise<string>;
-  /** Deletes it with everything in it. Throws VolumeError. */
+  /** Deletes a persistent volume's directory and its contents. Throws VolumeError. */
   removeFolder(folder: VolumeDirectory): Promise<void>;
-  /** Uids that have something on disk. */
+  /** Returns the UIDs of the pods that have data on disk. */
   list(): Promise<readonly string[]>;
   /** The machine's own resolv.conf content, safe to use in pods (no 127.0.0.53). */
   hostDns(): Promise<{ servers: readonly string[]; searches: readonly string[]; options: readonly string[] }>;

@@ -28,7 +28,7 @@ interface PreparedPod {
   isPublished: boolean;
 }
 
-/** By the field of a pod's volume. The kubelet does not show hostPath and image volumes. */
+/** The kubelet's plugin names, by volume source field. The kubelet does not expose hostPath and image volumes. */
 const PLUGINS = {
   emptyDir: 'empty-dir',
   configMap: 'configmap',
@@ -78,7 +78,7 @@ export class PublishedVolumes {
     });
   }
 
-  /** Also for the pods of an earlier agent. Repeatable. Throws if something stays mounted. */
+  /** Also works for a previous agent's pods. Idempotent. Throws if something stays mounted. */
   remove(uid: string): Promise<void> {
     const { root, dataFolder } = this.options;
     this.#pods.delete(uid);

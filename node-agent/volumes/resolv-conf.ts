@@ -10,7 +10,10 @@ const isLoopback = (address: string) => address.startsWith('127.') || address ==
 const nameOf = (option: string) => option.split(':')[0];
 const isSameOption = (known: string) => (option: string) => nameOf(option) === nameOf(known);
 
-/** Pure. Kubernetes' rules: the last `search` line counts, and of each option what was said last; `search .` means nothing. */
+/**
+ * Parses resolv.conf by Kubernetes' rules: the last `search` line wins, as does the last value of each option, and
+ * `search .` is ignored. Pure.
+ */
 export function parseResolvConf(text: string): DnsSettings {
   const servers: string[] = [];
   let searches: string[] = [];
@@ -28,12 +31,12 @@ export function parseResolvConf(text: string): DnsSettings {
   return { servers, searches: searches.filter((name) => name !== '.'), options };
 }
 
-/** Whether a pod could ask none of the servers, because each is only on the machine's own loopback (systemd-resolved's 127.0.0.53). */
+/** Whether all servers are loopback addresses, such as systemd-resolved's 127.0.0.53, which pods cannot reach. */
 export function isOnlyLoopback({ servers }: DnsSettings): boolean {
   return servers.length > 0 && servers.every(isLoopback);
 }
 
-/** Without servers that a pod can't reach. */
+/** Removes the servers that pods cannot reach. */
 export function reachable(settings: DnsSettings): DnsSettings {
   return { ...settings, servers: settings.servers.filter((server) => !isLoopback(server)) };
 }

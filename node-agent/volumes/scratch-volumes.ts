@@ -18,7 +18,7 @@ export class ScratchVolumes {
     private readonly asRoot: RootWork,
   ) {}
 
-  /** Once: a pod whose containers restart keeps what is in it. */
+  /** Creates the volume only once, so that its contents survive container restarts. */
   async make(pod: Pod, { medium, sizeLimit }: NonNullable<Volume['emptyDir']>, path: string): Promise<void> {
     if (medium && medium !== 'Memory') throw new VolumeError(`unknown storage medium "${medium}"`);
     const group = writersOf(pod);
@@ -26,15 +26,15 @@ export class ScratchVolumes {
       await mkdir(path, { recursive: true, mode: 0o755 });
       return this.asRoot({ kind: 'memory', path, sizeBytes: this.#sizeInMemory(pod, sizeLimit), group });
     }
-    if (existsSync(path)) return; // It is the pod's by now, with the modes that it gave its files.
+    if (existsSync(path)) return; // Already in use: keep the file modes that the pod has set.
     const fresh = join(dirname(path), `.${basename(path)}`);
     await mkdir(fresh, { recursive: true, mode: 0o755 });
-    await chmod(fresh, VOLUME_MODE); // mkdir's mode is cut by the umask.
+    await chmod(fresh, VOLUME_MODE); // mkdir's mode is masked by the umask.
     if (group) await this.asRoot({ kind: 'group', path: fresh, group });
-    await rename(fresh, path); // Last: it says that all is done.
+    await rename(fresh, path); // The rename marks the volume as complete.
   }
 
-  /** Never more than its pod may use at all. */
+  /** Caps the size at the pod's memory limit, or else at the node's allocatable memory. */
   #sizeInMemory(pod: Pod, sizeLimit: string | number | undefined): number | undefined {
     const most = podCgroupResourcesOf(pod).memoryBytesMax || this.allocatable().memoryBytes;
     const wanted = sizeLimit === undefined ? 0 : valueOf(sizeLimit);
@@ -42,11 +42,11 @@ export class ScratchVolumes {
     return size > 0 ? size : undefined;
   }
 
-  /** All of them, once the pod has ended. */
+  /** Removes all emptyDir volumes of a terminated pod. */
   async remove({ metadata: { uid }, spec }: Pod): Promise<void> {
     for (const { name, emptyDir } of spec.volumes ?? []) {
       if (!emptyDir) continue;
-      // Parts of it that are mounted elsewhere would keep it alive.
+      // Remove subPath mounts first, since they would keep the volume alive.
       const paths = [join(this.folders.of(uid), 'subpaths', name), this.folders.volume(uid, name)];
       for (const path of paths) if (existsSync(path)) await this.asRoot({ kind: 'remove', path });
     }

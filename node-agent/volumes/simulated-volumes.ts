@@ -1,4 +1,4 @@
-/** PodVolumes without a disk: what a volume mentions must exist, and that is all. */
+/** A PodVolumes without a disk. It only checks that referenced ConfigMaps and Secrets exist. */
 import { SIMULATED_VOLUMES_PATH } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -33,7 +33,7 @@ export class SimulatedVolumes implements PodVolumes {
     throw new VolumeError(`cannot read "${path}": simulated containers write nothing`);
   }
 
-  /** Keeps nothing but what tests may read back: termination messages stay empty. */
+  /** Stores only content that tests may read back. Termination messages stay empty. */
   async writeFile(podUid: string, name: string, content: string): Promise<string> {
     if (content !== '' && !name.startsWith('etc-hosts') && !name.startsWith('resolv')) {
       const files = this.#files.get(podUid) ?? new Map<string, string>();

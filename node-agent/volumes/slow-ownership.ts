@@ -1,10 +1,10 @@
-/** A volume with a million files gets its group in minutes, in which its pod doesn't start. */
+/** Detects slow fsGroup changes. A volume with a million files takes minutes, during which its pod cannot start. */
 import type { Clock } from '../../runtime/process/clock.js';
 
-/** As the kubelet waits before it says so. */
+/** The kubelet warns after the same delay. */
 const SLOW_MS = 30_000;
 
-/** `tell` is called once, where the work takes long. Settles as the work does. */
+/** Calls `tell` once if `work` is slow. Settles with `work`. */
 export async function toldIfSlow(work: Promise<void>, clock: Pick<Clock, 'after'>, tell: () => void): Promise<void> {
   const timer = clock.after(SLOW_MS, tell);
   try {
