@@ -20,6 +20,7 @@ import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
+import { withHelpGroups, withHelpLayout } from './help-layout.js';
 import { helpAsFlag } from './help-word.js';
 import { ignoreBrokenPipe } from './ignore-broken-pipe.js';
 
@@ -49,7 +50,7 @@ async function main(argv: readonly string[]): Promise<void> {
 async function run(program: Command, words: readonly string[]): Promise<void> {
   const hasConfig = words.some((word) => /^--config(=|$)/.test(word));
   const expanded = hasConfig ? (await import('./config-file.js')).expandConfigFile(program, words) : words;
-  await program.parseAsync(expanded, { from: 'user' });
+  await withHelpGroups(program).parseAsync(expanded, { from: 'user' });
 }
 
 /** Throws for an unknown command, which commander would otherwise pass to `up` as an argument. */
@@ -68,9 +69,9 @@ async function commandFor(word: string, next?: string): Promise<Command> {
 
 /** For `up`, the other commands are not defined: that would add 2% to the startup time. */
 function commandsFor(word: string): Command {
-  const program = new Command('troupe')
+  const program = withHelpLayout(new Command('troupe'))
     .description('A container orchestrator that implements the Kubernetes API')
-    .version(troupeVersion, '-v, --version')
+    .version(troupeVersion, '-v, --version', 'Print the version')
     .helpCommand(false);
   addUp(program);
   if (word === 'up') return program;
@@ -113,8 +114,8 @@ function addPermissions(program: Command): void {
     .addHelpText(
       'after',
       examples('rights', [
-        '--cluster prod --out /etc/troupe/rights --hosts 3 --gateways 2 --nodes a,b,c',
-        '--cluster prod --out /etc/troupe/rights --nodes d --remove node.a',
+        '--out /etc/troupe/rights --hosts 3 --gateways 2 --nodes a,b,c',
+        '--out /etc/troupe/rights --nodes d --remove node.a',
       ]),
     )
     .action(async (options) => (await import('./commands/permissions/main.js')).runPermissionsCommand(options));

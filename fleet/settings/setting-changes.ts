@@ -1,7 +1,6 @@
 /** Validates settings changes for a running cluster. Pure. */
 import type { EncryptionRule } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
-import { settingCatalog } from './setting-flags.js';
 import { encryptionFile } from '../../server/control-plane/encryption-file.js';
 import { changedFlags } from './process-settings.js';
 
@@ -32,12 +31,9 @@ export function changeProblems(before: SettingValues, after: SettingValues, cont
   return problems;
 }
 
-/**
- * Flags whose values the processes persist themselves: those of the ingress proxy, and those whose help text says so.
- */
+/** Flags whose values the processes persist themselves. */
 export const isRemembered = (flag: string): boolean =>
-  flag.startsWith('--edge') ||
-  /default: .*\b(last|previous) start/.test(settingCatalog().get(flag)?.option.description ?? '');
+  flag.startsWith('--edge') || ['--network', '--service-driver'].includes(flag);
 
 function rulesOf({ flags, files }: SettingValues): readonly EncryptionRule[] {
   const text = files[flags[ENCRYPTION_FLAG]?.at(-1) ?? ''];

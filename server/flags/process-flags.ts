@@ -181,7 +181,7 @@ export function defineGateway(program: Command): Command {
     .addOption(authorizationOption('; must match on all gateways'))
     .addHelpText(
       'after',
-      examples('gateway', ['--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379 --api 0.0.0.0:6443']),
+      examples('gateway', ['--bus nats://nats:4222 --store redis://redis:6379 --api 0.0.0.0:6443']),
     );
 }
 

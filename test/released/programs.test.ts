@@ -7,7 +7,15 @@ import { NatsServer } from '../harness/nats-server.js';
 import { rawApi } from '../harness/raw-api.js';
 import { RedisServer } from '../harness/redis-server.js';
 import { runTroupe, startTroupe } from '../harness/troupe-process.js';
-import { apiLines, commandLines, environmentVariables, fieldsOf, npmScripts, type Promises } from './promises.js';
+import {
+  apiLines,
+  commandFacts,
+  commandLines,
+  environmentVariables,
+  fieldsOf,
+  npmScripts,
+  type Promises,
+} from './promises.js';
 import { folderOf, releases } from './release.js';
 
 /** Writes the lists of the code that runs into this release's folder: for the commit that is to be released. */
@@ -27,8 +35,10 @@ else
       const promised = JSON.parse(readFileSync(file, 'utf8')) as Promises;
       for (const [what, lines] of Object.entries(promised) as [keyof Promises, string[]][]) {
         t.true(lines.length > 0, what);
+        const factsOf = (all: readonly string[]) => (what === 'commands' ? all.flatMap(commandFacts) : all);
+        const kept = new Set(factsOf(today[what]));
         t.deepEqual(
-          lines.filter((line) => !today[what].includes(line)),
+          factsOf(lines).filter((fact) => !kept.has(fact)),
           [],
           `${what} of ${release} that are gone`,
         );

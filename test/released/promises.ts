@@ -15,6 +15,34 @@ export interface Promises {
   readonly printedJson: readonly string[];
 }
 
+/** `(default: 30s)`, `(default 24)` or `(choices: "on", "off")`, but not the prose `(default in new clusters)`. */
+const NOTES = /\((?:default(?! in ):?|choices:) [^()]*\)/g;
+
+/**
+ * Splits a line of `commandLines` into what must not change: the command or flag, each choice, that it has a default,
+ * and the values in that default. The wording of a default that is described in prose may change.
+ */
+export function commandFacts(line: string): string[] {
+  const [usage = ''] = line.split(/ \((?:default|choices)/);
+  const facts = (line.match(NOTES) ?? []).flatMap((note) => {
+    const [choices = '', byDefault] = note.slice(1, -1).split(/(?:^|, )default:? /);
+    const values = byDefault === undefined ? [] : ['exists', ...valuesIn(byDefault)];
+    return [
+      ...(choices.match(/"[^"]*"/g) ?? []).map((choice) => `choice ${choice}`),
+      ...values.map((value) => `default ${value}`),
+    ];
+  });
+  return [usage, ...facts.map((fact) => `${usage}: ${fact}`)];
+}
+
+/** A default of one word is a value. In prose, the values are the words with digits, and a few names. */
+function valuesIn(byDefault: string): string[] {
+  const words = byDefault.replace(/, (?=\S+<)/g, ',').split(/[,;]? /);
+  if (words.length === 1) return words[0] === 'yours' ? [] : words;
+  const names = words.map((word) => word.replace(/^\$/, '').toLowerCase());
+  return names.filter((word) => /\d|^(on|off|docker|ipvs|audit\.log)$/.test(word));
+}
+
 /** Each command with its arguments, and each of its options: `up --data <dir> (default: "./.troupe")`. */
 export function commandLines(command: readonly string[] = []): string[] {
   const help = execFileSync(process.execPath, [troupeProgram, ...command, '--help'], { encoding: 'utf8' });
@@ -23,17 +51,16 @@ export function commandLines(command: readonly string[] = []): string[] {
   // A description that is too long goes on further to the right.
   const entries = (title: string) =>
     section(title)
-      .replace(/\n {3,}/g, ' ')
+      .replace(/\n {3,}/g, '  ')
       .split('\n')
       .filter(Boolean);
   const name = command.join(' ');
-  const options = entries('(?:Options|.* settings)').map((entry) => {
+  const options = entries('(?:Options|.* options|.* settings)').map((entry) => {
     const [, flags = ''] = /^ {2}(\S.*?)(?: {2}|$)/.exec(entry) ?? [];
-    return [name, flags, /\((?:default|choices):? .*\)/.exec(entry)?.[0].replace(/\s+/g, ' ')]
-      .filter(Boolean)
-      .join(' ');
+    const notes = entry.replace(/\s+/g, ' ').match(NOTES) ?? [];
+    return [name, flags, ...notes].filter(Boolean).join(' ');
   });
-  const commands = entries('Commands').flatMap((entry) => {
+  const commands = entries('(?:Commands|.* commands)').flatMap((entry) => {
     // `k|kubectl [args...]` has a second name.
     const [usage = '', word = ''] = /^ {2}(\S+).*?(?= {2}|$)/.exec(entry.replace(/^( {2}[\w-]+)\|[\w-]+/, '$1')) ?? [];
     if (word === 'help') return [];

@@ -7,6 +7,7 @@ import { withOperatorFlags, parseJsonFormat } from '../../flags/shared-flags.js'
 export function addChaos(program: Command): void {
   const chaos = program
     .command('chaos')
+    .helpCommand('help [command]', 'Show the help of a command')
     .description('Inject faults into a running cluster that was created with --allow-chaos')
     .addHelpText(
       'after',

@@ -1,5 +1,6 @@
 /** `troupe k`: a small client for machines without kubectl. Its output and messages follow kubectl's. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { withHelpLayout } from '../../help-layout.js';
 import { commandStart, commandText } from '../../../server/process/command-line.js';
 import { helpAsFlag } from '../../help-word.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
@@ -43,7 +44,7 @@ export async function k(args: readonly string[]): Promise<number> {
 
 /** Builds the command parser. `finish` receives the exit code of the command that ran. */
 export function programOf(finish: (code: number) => void): Command {
-  const program = new Command(commandStart('k'))
+  const program = withHelpLayout(new Command(commandStart('k')))
     .description('A small client for a Kubernetes cluster. Reads ./.troupe/admin.kubeconfig, or KUBECONFIG.')
     .helpCommand(false)
     .exitOverride();
