@@ -1,6 +1,6 @@
 /**
- * What the programs of this machine have said last, and which are ready: a file, so that `init` and `join` can wait for
- * them and say what is in the way.
+ * Records in a file which of this machine's processes are ready and what each printed last, so that `init` and `join`
+ * can wait for them and report what is blocking startup.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,7 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 
 export interface Told {
   readonly ready: readonly string[];
-  /** The last line of each program. */
+  /** The last output line of each process. */
   readonly last: Readonly<Record<string, string>>;
   /** The error of each process that has exited and has not been restarted yet. */
   readonly failed?: Readonly<Record<string, string>>;
@@ -17,7 +17,7 @@ export interface Told {
 /** The launcher's line before each start of a process, which is then no longer ready. */
 export const STARTING = 'starting';
 
-/** Programs that say when they are ready. */
+/** Matches the output lines of the processes that report readiness. */
 const saying = /^(host|gateway|node): (.*\S)/;
 
 /** Version 0.1.0 sends no readiness notification, only this line. */
@@ -32,7 +32,7 @@ export class ToldFile {
     this.#write();
   }
 
-  /** Takes each line that a program prints. */
+  /** Records one line of a process's output. */
   hear(line: string): void {
     const [, program = '', words = ''] = saying.exec(line) ?? [];
     if (program === '') return;
@@ -59,12 +59,12 @@ export class ToldFile {
     try {
       writeFileAtomicSync(fileIn(this.data), JSON.stringify(this.#told), 0o600);
     } catch {
-      // A full disk must end nobody.
+      // A full disk must not stop any process.
     }
   }
 }
 
-/** Before programs are started again: what the last ones have said is past. */
+/** Clears the recorded status. Call before the processes are restarted. */
 export const forgetTold = (data: string): void => rmSync(fileIn(data), { force: true });
 
 export function readTold(data: string): Told {

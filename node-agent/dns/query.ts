@@ -1,20 +1,23 @@
-/** What a client asks, read from its bytes. `dns-packet` isn't used: one message of 64 KB kept it busy for 1.6 s. Pure, and never throws. */
+/**
+ * Parses DNS queries. `dns-packet` is not used, because a single 64 KB message can keep it busy for 1.6 s. Pure, and
+ * never throws.
+ */
 import { endOfName, flagBits, HEADER_BYTES, recordOffsets, recordTypes, responseCodes } from './message-format.js';
 
 export interface DnsQuery {
   readonly id: number;
   readonly flags: number;
-  /** As it came: an answer repeats it, letter case included. */
+  /** The raw question section. The response repeats it with the same letter case. */
   readonly question: Buffer;
-  /** In lower case, without the final dot. A dot within a label is written `\.`, so it is never taken for another name. */
+  /** Lowercase, without the trailing dot. A dot within a label is escaped as `\.`, so that names are unambiguous. */
   readonly name: string;
   readonly type: number;
   readonly class: number;
-  /** Undefined where the client speaks no EDNS (RFC 6891). */
+  /** Undefined if the client does not use EDNS (RFC 6891). */
   readonly edns: { readonly payloadBytes: number; readonly wantsSignatures: boolean } | undefined;
 }
 
-/** A query that gets a code and nothing else. */
+/** A query that is answered with only a response code. */
 export interface RefusedQuery {
   readonly id: number;
   readonly flags: number;
@@ -24,7 +27,10 @@ export interface RefusedQuery {
 const NAME_BYTES_MAX = 255;
 const SIGNATURES_WANTED = 0x8000;
 
-/** Undefined for what gets no answer at all: scraps, and answers, which two servers could otherwise send each other for ever. */
+/**
+ * Returns undefined for messages that must be ignored: those shorter than a header, and responses, which two servers
+ * could otherwise bounce back and forth forever.
+ */
 export function readQuery(message: Buffer): DnsQuery | RefusedQuery | undefined {
   if (message.length < HEADER_BYTES) return undefined;
   const id = message.readUInt16BE(0);
@@ -54,7 +60,10 @@ export function readQuery(message: Buffer): DnsQuery | RefusedQuery | undefined 
   };
 }
 
-/** Undefined for one that is too long, or has a pointer: there is nothing before it to point to. */
+/**
+ * Decodes the question's name. Returns undefined if it is too long or has a compression pointer, which cannot be valid
+ * in the first name.
+ */
 function nameOf(bytes: Buffer): string | undefined {
   if (bytes.length > NAME_BYTES_MAX || bytes.at(-1) !== 0) return undefined;
   const labels: string[] = [];

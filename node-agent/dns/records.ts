@@ -1,4 +1,4 @@
-/** What an answer is made of, before it becomes bytes. Names are in lower case, without the final dot. */
+/** The records of a DNS answer before encoding. Names are lowercase, without the trailing dot. */
 
 interface Named {
   readonly name: string;
@@ -26,6 +26,6 @@ export interface DnsAnswer {
   readonly answers: readonly DnsRecord[];
   readonly authority?: readonly DnsRecord[];
   readonly additionals?: readonly DnsRecord[];
-  /** A name outside the cluster that the last CNAME leads to: its addresses belong into the answer. */
+  /** The external target of the last CNAME, whose addresses must be added to the answer. */
   readonly leadsTo?: string;
 }

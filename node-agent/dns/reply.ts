@@ -1,4 +1,7 @@
-/** The last form of every answer, whether made here or upstream: with the client's id and question, no longer than it can hear. Pure. */
+/**
+ * Finalizes every response, local or upstream: sets the client's id and question, and truncates to the client's size
+ * limit. Pure.
+ */
 import {
   flagBits,
   HEADER_BYTES,
@@ -10,19 +13,19 @@ import {
 } from './message-format.js';
 import type { DnsQuery, RefusedQuery } from './query.js';
 
-/** What crosses any network in one piece, and so never gets lost because a part did. */
+/** The largest payload that avoids IP fragmentation on practically any network. */
 export const UDP_BYTES_MAX = 1_232;
 const UDP_BYTES_MIN = 512;
 const OPTION_BYTES = 11;
 
-/** How many bytes the client takes over UDP. */
+/** Returns the maximum UDP response size for this client. */
 export function udpLimit({ edns }: DnsQuery): number {
   return Math.min(UDP_BYTES_MAX, Math.max(UDP_BYTES_MIN, edns?.payloadBytes ?? 0));
 }
 
 /**
- * Takes what fits of a whole answer to this question. Where answers are left out, the client is told to ask by TCP; old musl never does, so it gets as many as fit.
- * Undefined for what is no message.
+ * Truncates a complete response to `limitBytes`, or returns undefined if it is malformed. If answers are dropped, the
+ * TC flag tells the client to retry over TCP. Old musl versions never retry, so as many answers as fit are kept.
  */
 export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedSeconds = 0): Buffer | undefined {
   const questionEnd = HEADER_BYTES + query.question.length;
@@ -44,7 +47,10 @@ export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedS
   return reply;
 }
 
-/** Up to the record of EDNS, which is always the last that matters: it is between two servers only, and ours follows. */
+/**
+ * Returns the records that fit, stopping at the OPT record. OPT is hop-by-hop, so ours replaces it; later records are
+ * not needed.
+ */
 function untilFull(places: readonly RecordOffsets[], room: number): readonly RecordOffsets[] {
   const left = places.findIndex(({ type, end }) => end > room || type === recordTypes.OPT);
   return left === -1 ? places : places.slice(0, left);
@@ -58,7 +64,7 @@ function addOption(reply: Buffer, at: number, wantsSignatures: boolean, highCode
   reply.writeUInt16BE(reply.readUInt16BE(10) + 1, 10);
 }
 
-/** Only a code: for a query that can't be read, or one that nobody can answer now. */
+/** Builds a response with only a code, for a query that is malformed or cannot be answered now. */
 export function codeOnly({ id, flags, code, question }: RefusedQuery & { readonly question?: Buffer }): Buffer {
   const end = HEADER_BYTES + (question?.length ?? 0);
   const isExtended = code === responseCodes.badVersion;

@@ -1,4 +1,4 @@
-/** From the bytes of a query to those of its answer: the cluster's names from its records, all others from upstream. */
+/** Answers DNS queries: cluster names from the cluster's records, all others from upstream servers. */
 import { answerOf, TTL_SECONDS, type Zone } from './answerer.js';
 import type { ClusterRecords } from './cluster-records.js';
 import { dnsLimits } from './dns-limits.js';
@@ -22,7 +22,10 @@ export interface ResolverParts {
   readonly zone: Zone;
   readonly records: ClusterRecords;
   readonly forwarder: Pick<Forwarder, 'ask'>;
-  /** Where pods find a host that this machine serves for others; undefined for names that it doesn't. */
+  /**
+   * Returns the address at which pods reach a host name served by this machine's ingress proxy, or undefined for other
+   * names.
+   */
   readonly edgeAt?: ((name: string) => string | undefined) | undefined;
 }
 
@@ -31,7 +34,7 @@ export class Resolver {
 
   constructor(private readonly parts: ResolverParts) {}
 
-  /** Undefined for what gets no answer. Never rejects because of what was sent. */
+  /** Returns undefined if the message must be ignored. Malformed input never causes a rejection. */
   async reply(message: Buffer, overTcp: boolean): Promise<Buffer | undefined> {
     const query = readQuery(message);
     if (!query) return undefined;
@@ -53,8 +56,9 @@ export class Resolver {
   }
 
   /**
-   * Its name may be known to nobody else, or lead to 127.0.0.1, which is another place in each pod. What somebody outside has stays theirs: whoever may write an Ingress can put
-   * any name there.
+   * Resolves an ingress host to the ingress proxy if the name is unknown upstream or resolves to loopback, which in a
+   * pod is the pod itself. Names that exist externally are forwarded, because anyone who can write an Ingress could
+   * otherwise hijack them.
    */
   async #served(query: DnsQuery, address: string, limitBytes: number): Promise<Buffer | undefined> {
     const { name } = query;
@@ -79,7 +83,7 @@ export class Resolver {
     return fitted(query, answer.message, limitBytes, answer.agedSeconds) ?? unanswered(query, 'silence');
   }
 
-  /** Adds the addresses of the name outside the cluster that a Service stands for. */
+  /** Adds the addresses of an ExternalName Service's target to the answer. */
   async #followed(query: DnsQuery, own: DnsAnswer, limitBytes: number): Promise<Buffer | undefined> {
     const name = own.leadsTo!;
     if (!isForAddress(query)) return fitted(query, writeAnswer(query, own, TTL_SECONDS), limitBytes);
@@ -94,10 +98,13 @@ export class Resolver {
 
 const isForAddress = ({ type }: DnsQuery): boolean => type === recordTypes.A || type === recordTypes.AAAA;
 
-/** Each machine has these names for itself (RFC 6761). */
+/** These names always refer to the local host (RFC 6761). */
 const isLocal = (name: string): boolean => name === 'localhost' || name.endsWith('.localhost');
 
-/** Also where it can't be said now. */
+/**
+ * Whether the name exists upstream other than as a loopback address. Also true if an upstream error leaves that
+ * unknown.
+ */
 function isSomewhere(message: Buffer, questionBytes: number, name: string): boolean {
   const code = message[3]! & 0xf;
   if (code !== responseCodes.noError) return code !== responseCodes.nameError;
@@ -105,12 +112,15 @@ function isSomewhere(message: Buffer, questionBytes: number, name: string): bool
   return addresses.length === 0 || addresses.some((one) => !('address' in one && one.address.startsWith('127.')));
 }
 
-/** On a machine that knows no DNS, the cluster's names are all there are: a client needn't try again. */
+/**
+ * Without upstream servers, only cluster names exist, so NXDOMAIN stops the client from retrying. Otherwise returns
+ * SERVFAIL.
+ */
 function unanswered(query: DnsQuery, why: NoAnswer): Buffer {
   return codeOnly({ ...query, code: why === 'nobody' ? responseCodes.nameError : responseCodes.serverFailure });
 }
 
-/** As records of `name`, whatever names led to them there. */
+/** Extracts the addresses of a response as records of `name`, flattening any CNAME chain. */
 function addressesIn(message: Buffer, questionBytes: number, name: string, wanted: number): DnsRecord[] {
   const places = recordOffsets(message, HEADER_BYTES + questionBytes) ?? [];
   return places
@@ -123,7 +133,7 @@ function addressesIn(message: Buffer, questionBytes: number, name: string, wante
     });
 }
 
-/** Begins with another address each time, since many clients take the first. */
+/** Rotates the addresses, since many clients use only the first. */
 function turned(answer: DnsAnswer, by: number): DnsAnswer {
   const { answers } = answer;
   const isAddresses = answers.length > 1 && answers.every((record) => record.type === 'A' || record.type === 'AAAA');

@@ -1,8 +1,8 @@
-/** Addresses as names: `5.1.200.10.in-addr.arpa` and the 32 digits of `ip6.arpa`. Pure. */
+/** Parses reverse DNS names: `5.1.200.10.in-addr.arpa` and the 32 digits under `ip6.arpa`. Pure. */
 import { isIPv4 } from 'node:net';
 import { ipText, parseIp } from '../../schemas/go/ip-address.js';
 
-/** As Kubernetes writes addresses; undefined for any other name. */
+/** Returns the address in Kubernetes' canonical form, or undefined for any other name. */
 export function addressOfReverse(name: string): string | undefined {
   if (name.endsWith('.in-addr.arpa')) {
     const address = name.slice(0, -'.in-addr.arpa'.length).split('.').reverse().join('.');

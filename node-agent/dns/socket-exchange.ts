@@ -1,4 +1,7 @@
-/** Asks one server over the network. Each query has a socket of its own, so that its port is as hard to guess as its id. */
+/**
+ * Sends a query to one upstream server. Each query uses its own socket, so that the source port is as hard to guess as
+ * the id.
+ */
 import { createSocket } from 'node:dgram';
 import { connect, isIPv6 } from 'node:net';
 import { dnsLimits } from './dns-limits.js';
@@ -7,7 +10,7 @@ import { framed, messagesIn } from './tcp-frames.js';
 import { isAnswerTo, isTruncated } from './upstream-query.js';
 import type { UpstreamServer } from './upstream-servers.js';
 
-/** Rejects when no answer has come after `upstreamMs`, or the server's machine says that there is none. */
+/** Rejects if no response arrives within `upstreamMs` or the server's port is unreachable. */
 export const exchange: Exchange = async (server, query, questionBytes) => {
   const signal = AbortSignal.timeout(dnsLimits.upstreamMs);
   const isAnswer = (message: Buffer) => isAnswerTo(query, questionBytes, message);

@@ -1,4 +1,4 @@
-/** Over TCP, each message follows its length in two bytes. */
+/** DNS over TCP prefixes each message with its two-byte length. */
 
 export function framed(message: Buffer): Buffer {
   const length = Buffer.alloc(2);
@@ -6,7 +6,10 @@ export function framed(message: Buffer): Buffer {
   return Buffer.concat([length, message]);
 }
 
-/** Holds at most one message and what came with its end: a reader that is slow slows the sender. */
+/**
+ * Yields the messages of a stream. Buffers at most one message plus the rest of its last chunk, so a slow reader
+ * applies backpressure.
+ */
 export async function* messagesIn(chunks: AsyncIterable<unknown>): AsyncGenerator<Buffer> {
   let parts: Buffer[] = [];
   let bytes = 0;
@@ -26,7 +29,7 @@ export async function* messagesIn(chunks: AsyncIterable<unknown>): AsyncGenerato
   }
 }
 
-/** Of the message that is coming in, with its length. */
+/** Returns the size of the incoming message, including its length prefix. */
 function wantedBytes(parts: Buffer[]): number {
   while (parts.length > 1 && parts[0]!.length < 2) parts.splice(0, 2, Buffer.concat(parts.slice(0, 2)));
   return parts[0]!.readUInt16BE(0) + 2;

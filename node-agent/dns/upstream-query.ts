@@ -1,9 +1,9 @@
-/** Queries to other servers, and whether what comes back answers them. Pure. */
+/** Builds upstream queries and matches responses to them. Pure. */
 import { flagBits, HEADER_BYTES, INTERNET, recordTypes } from './message-format.js';
 import { UDP_BYTES_MAX } from './reply.js';
 
 export interface AskedUpstream {
-  /** With type and class. */
+  /** The question section, including type and class. */
   readonly question: Buffer;
   readonly checkingDisabled: boolean;
   readonly wantsSignatures: boolean;
@@ -26,7 +26,7 @@ export function upstreamQuery(id: number, { question, checkingDisabled, wantsSig
   return message;
 }
 
-/** Whoever guesses an answer must know the id and the question; both are compared before anything is believed. */
+/** Compares both the id and the question, so a spoofed response must guess both. */
 export function isAnswerTo(query: Buffer, questionBytes: number, message: Buffer): boolean {
   const end = HEADER_BYTES + questionBytes;
   if (message.length < end || !(message.readUInt16BE(2) & flagBits.response)) return false;

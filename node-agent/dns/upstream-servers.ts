@@ -1,4 +1,4 @@
-/** Which servers are asked for names outside the cluster. */
+/** Selects the upstream servers for names outside the cluster. */
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -10,7 +10,7 @@ export interface UpstreamServer {
   readonly port: number;
 }
 
-/** Domain → the servers that know it, for names in it and below. */
+/** Domain → the servers for that domain and its subdomains. */
 export type StubDomains = ReadonlyMap<string, readonly UpstreamServer[]>;
 
 export interface UpstreamServers {
@@ -19,7 +19,7 @@ export interface UpstreamServers {
 
 const PORT = 53;
 
-/** `10.0.0.2`, `10.0.0.2:5353`, `fd00::2`, `[fd00::2]:5353`. Throws on anything else. */
+/** Parses `10.0.0.2`, `10.0.0.2:5353`, `fd00::2` or `[fd00::2]:5353`. Throws on anything else. */
 export function serverOf(text: string): UpstreamServer {
   const [, bracketed, plain, port = String(PORT)] = /^(?:\[(.+)\]|([^:]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
   const address = isIP(text) ? text : (bracketed ?? plain);
@@ -29,12 +29,14 @@ export function serverOf(text: string): UpstreamServer {
 }
 
 export interface UpstreamChoice {
-  /** Empty: those that the machine asks. */
+  /** If empty, the machine's own servers are used. */
   readonly servers: readonly UpstreamServer[];
   readonly stubs: StubDomains;
 }
 
-/** `10.0.0.2,corp.example=10.1.0.53`: servers, and those of single domains. Throws on anything else. */
+/**
+ * Parses a list of default and per-domain servers, such as `10.0.0.2,corp.example=10.1.0.53`. Throws on invalid input.
+ */
 export function upstreamChoice(list: string): UpstreamChoice {
   const servers: UpstreamServer[] = [];
   const stubs = new Map<string, UpstreamServer[]>();
@@ -49,7 +51,7 @@ export function upstreamChoice(list: string): UpstreamChoice {
   return { servers, stubs };
 }
 
-/** The longest domain that the name is in decides. */
+/** Returns the servers of the longest matching domain. */
 export function stubFor(stubs: StubDomains, name: string): readonly UpstreamServer[] | undefined {
   for (let rest = name; rest !== ''; rest = rest.includes('.') ? rest.slice(rest.indexOf('.') + 1) : '') {
     const servers = stubs.get(rest);
@@ -58,11 +60,14 @@ export function stubFor(stubs: StubDomains, name: string): readonly UpstreamServ
   return undefined;
 }
 
-/** systemd-resolved's own address; what it asks stands in the other file. It may ask the cluster's DNS, which would be a circle. */
+/**
+ * The systemd-resolved stub is skipped, because it may forward to the cluster's DNS and cause a loop. Its upstream
+ * servers are listed in the second file.
+ */
 const STUB_OF_RESOLVED = '127.0.0.53';
 const files = ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf'];
 
-/** Those that were chosen, else those that the machine itself asks, apart from the cluster's own. */
+/** Uses the configured servers, or else the machine's, excluding the cluster's own DNS addresses. */
 export class ChosenServers implements UpstreamServers {
   #servers: readonly UpstreamServer[] = [];
   #readMs = Number.NEGATIVE_INFINITY;

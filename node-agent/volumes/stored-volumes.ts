@@ -1,4 +1,4 @@
-/** Volumes that pods have through a claim: what is in them outlives the pods. */
+/** Sets up the volumes that pods use through a claim, whose data outlives the pods. */
 import { mkdir, readlink, realpath, stat, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -14,7 +14,7 @@ import { VolumeError, type VolumeSources } from './pod-volumes.js';
 import { toldIfSlow } from './slow-ownership.js';
 import type { VolumeFolders } from './volume-folders.js';
 
-/** Not the kind of storage: what any volume has. */
+/** The fields of a PersistentVolume's spec that are not volume sources. */
 const COMMON: readonly string[] = [
   'accessModes',
   'capacity',
@@ -36,8 +36,10 @@ export class StoredVolumes {
   ) {}
 
   /**
-   * Where the volume is; for `volumeMode: Block` a device. What this machine has isn't mounted at `place` but linked to: what is mounted below it is there for the pod, and whatever
-   * goes wrong when the pod's own directory is deleted, a link is never followed. What is there stays, also while nobody can tell whose volume it is. Throws VolumeError.
+   * Sets up a claim's volume and returns its path, which is a device for `volumeMode: Block`. Local storage is
+   * symlinked at `place` rather than mounted: nested mounts stay visible to the pod, and deleting the pod's directory
+   * can never follow the link into the data. An existing setup is reused, even while the claim cannot be looked up.
+   * Throws VolumeError.
    */
   async ofClaim(pod: Pod, volume: Volume, sources: VolumeSources, place: string): Promise<string> {
     const known = await readlink(place).catch(() => undefined);
@@ -56,13 +58,13 @@ export class StoredVolumes {
     }
     const path = await this.#pathOf(claimed);
     const group = writersOf(pod);
-    // As in Kubernetes: a hostPath belongs to the machine.
+    // As in Kubernetes, fsGroup does not apply to hostPath volumes.
     if (group && claimed.spec.local && claimed.spec.volumeMode !== 'Block')
       await toldIfSlow(this.asRoot({ kind: 'group', path, group }), this.clock, () =>
         sources.ownershipIsSlow(volume.name),
       );
     await mkdir(dirname(place), { recursive: true, mode: 0o755 });
-    await symlink(path, place); // Last: it says that all is done.
+    await symlink(path, place); // The symlink marks the setup as complete.
     return path;
   }
 
@@ -90,7 +92,7 @@ async function folderAt(path: string): Promise<string> {
   return path;
 }
 
-/** By its own name: disks are mostly told by links to them. */
+/** Returns the device's real path, since disks are usually specified by symlinks. */
 async function deviceAt(path: string): Promise<string> {
   const found = await stat(path).catch(() => undefined);
   if (!found) throw new VolumeError(`path "${path}" does not exist`);

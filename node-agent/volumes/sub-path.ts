@@ -1,22 +1,22 @@
 /**
- * subPath: one file or directory inside a volume that a container may be writing to meanwhile. So the path is followed once, held open, and what is
- * open gets bound: a link that is swapped in afterwards leads nowhere.
+ * Safely opens a subPath of a volume that a container may be modifying concurrently. The path is resolved once and held
+ * open, and the open descriptor is bind-mounted, so a symlink swapped in later has no effect.
  */
 import { constants, type FileHandle, mkdir, open, realpath, stat } from 'node:fs/promises';
 import { relative, resolve } from 'node:path';
 import { VolumeError } from './pod-volumes.js';
 
-/** A file is named by it, but neither read nor written. */
+/** Opens a reference to a file without read or write access. */
 export const O_PATH = 0o10000000;
 const { O_DIRECTORY, O_NOFOLLOW } = constants;
 const PERMISSIONS = 0o7777;
 
 export function isInside(base: string, path: string): boolean {
   const way = relative(base, path);
-  return way !== '..' && !way.startsWith('../') && !way.startsWith('/'); // `..data` is inside.
+  return way !== '..' && !way.startsWith('../') && !way.startsWith('/'); // A name such as `..data` is inside.
 }
 
-/** Throws VolumeError for what no volume can hold. */
+/** Normalizes a subPath. Throws VolumeError if it is absolute or contains `..`. */
 function checkedSubPath(subPath: string): string {
   const parts = subPath.split('/');
   if (subPath.startsWith('/') || parts.includes('..')) {
@@ -25,7 +25,10 @@ function checkedSubPath(subPath: string): string {
   return parts.filter((part) => part !== '' && part !== '.').join('/');
 }
 
-/** The links of the part that exists are followed as long as they stay inside; the rest is kept as it is written. Errors name no path of the machine: who may read a pod reads them. */
+/**
+ * Resolves symlinks in the existing prefix, which must stay inside the volume, and keeps the rest as written. Errors
+ * contain no host paths, because anyone who can read the pod sees them.
+ */
 async function resolvedParts(base: string, subPath: string): Promise<string[]> {
   const parts = subPath === '' ? [] : subPath.split('/');
   for (let existing = parts.length; existing >= 0; existing--) {
@@ -55,11 +58,14 @@ async function openChild(parent: FileHandle, name: string, isLast: boolean, mode
     if (error.code !== 'EEXIST') throw error;
   });
   const made = await open(path, constants.O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
-  await made.chmod(mode); // As the volume itself is; the umask has no say.
+  await made.chmod(mode); // Use the volume's own mode, regardless of the umask.
   return made;
 }
 
-/** Opens the path, making directories where there is nothing. The caller closes it. Throws VolumeError for what leads outside. */
+/**
+ * Opens the subPath, creating missing directories. The caller must close the handle. Throws VolumeError if the path
+ * escapes the volume.
+ */
 export async function openSubPath(volumePath: string, subPath: string): Promise<FileHandle> {
   const base = await realpath(volumePath);
   const parts = await resolvedParts(base, checkedSubPath(subPath));
@@ -70,7 +76,7 @@ export async function openSubPath(volumePath: string, subPath: string): Promise<
       const next = await openChild(current, name, index === parts.length - 1, mode);
       await current.close();
       current = next;
-      // O_PATH opens a link itself: it would be followed by who mounts it.
+      // O_PATH opens a symlink itself, which the mount would then follow.
       if ((await current.stat()).isSymbolicLink()) throw new Error('it became a link');
     } catch (error) {
       await current.close();

@@ -1,4 +1,7 @@
-/** Service account tokens of pods' volumes: asked for once, and again when 80 % of their life or a day is over. */
+/**
+ * Caches the service account tokens of pod volumes. A token is renewed after 80% of its lifetime or one day, whichever
+ * comes first.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { VolumeSources } from './pod-volumes.js';
 
@@ -18,11 +21,11 @@ export class TokenCache {
 
   constructor(private readonly clock: Clock) {}
 
-  /** `key` begins with the pod's uid. A token that can't be renewed is kept while it is good. */
+  /** `key` must start with the pod's UID. If renewal fails, the cached token is used until it expires. */
   async token(key: string, audience: string, expirationSeconds: number, sources: VolumeSources): Promise<string> {
     const known = this.tokens.get(key);
     const now = this.clock.now();
-    // After the clock was set back, the token is not valid yet.
+    // If the clock was set back, the cached token is not valid yet.
     if (known && now >= known.issuedAtMs && now < known.renewAtMs) return known.text;
     try {
       const { token, expiresAtMs } = await sources.token(audience, expirationSeconds);

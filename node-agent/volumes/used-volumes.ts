@@ -1,4 +1,4 @@
-/** Volumes that some container of the pod mounts: the kubelet sets up no others. Pure. */
+/** Selects the volumes that a pod's containers use. Like the kubelet, the agent sets up no others. Pure. */
 import type { Container, Pod, Volume } from '../../schemas/meta/object.js';
 
 export function usedVolumes({ spec }: Pod): readonly Volume[] {
@@ -13,6 +13,6 @@ export function usedVolumes({ spec }: Pod): readonly Volume[] {
   return volumes.filter(({ name }) => names.has(name));
 }
 
-/** Whether a storage driver may mount it: of a claim that isn't known here. */
+/** Whether the volume may be a CSI volume. For a claim, the pod's spec alone does not show that. */
 export const mayHaveDriver = ({ csi, ephemeral, persistentVolumeClaim }: Volume): boolean =>
   Boolean(csi ?? ephemeral ?? persistentVolumeClaim);

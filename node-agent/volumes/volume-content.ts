@@ -1,4 +1,4 @@
-/** configMap, secret, downwardAPI and projected volumes → the files that are in them. */
+/** Computes the files of configMap, secret, downwardAPI and projected volumes. */
 import type { ConfigMap, Pod, Secret, Volume } from '../../schemas/meta/object.js';
 import type { VolumeContent, VolumeFile } from './atomic-writer.js';
 import { fieldValue, type NodeAllocatable, resourceValue } from './downward-api.js';
@@ -16,7 +16,7 @@ const OTHERS_READ = 0o004;
 const TOKEN_SECONDS = 3600;
 
 export interface TokenProvider {
-  /** A token that is good for some time yet, the same until it should be renewed. */
+  /** Returns a valid token, which stays the same until it is due for renewal. */
   token(path: string, audience: string, expirationSeconds: number): Promise<string>;
 }
 
@@ -25,7 +25,7 @@ export interface ContentContext {
   readonly sources: VolumeSources;
   readonly tokens: TokenProvider;
   readonly node: NodeAllocatable;
-  /** Otherwise changing the owner of a file takes a privileged container. */
+  /** Without root, changing a file's owner requires a privileged container. */
   readonly isRoot: boolean;
 }
 
@@ -51,7 +51,7 @@ interface Selection {
   readonly noun: 'config' | 'secret';
 }
 
-/** Without items all keys, else those, under their paths. */
+/** Selects the keys listed in `items`, under their paths, or all keys if there are no items. */
 function select(
   data: ReadonlyMap<string, Uint8Array>,
   { items, mode, optional, noun }: Selection,
@@ -113,7 +113,10 @@ async function tokenFiles(
   return [[path, { data: Buffer.from(token), mode: owner !== undefined || hasGroup ? 0o600 : mode, owner }]];
 }
 
-/** The `runAsUser` that all containers have. Ephemeral ones don't count, or a debugger would take the token away. */
+/**
+ * Returns the `runAsUser` that all containers share, if any. Ephemeral containers are ignored, since adding a debugger
+ * would otherwise change the token's owner.
+ */
 function commonUserOf({ spec }: Pod): number | undefined {
   const [first, ...others] = [...(spec.initContainers ?? []), ...spec.containers].map(
     ({ securityContext }) => securityContext?.runAsUser ?? spec.securityContext?.runAsUser,
@@ -147,7 +150,7 @@ function checked(files: readonly [string, VolumeFile][]): VolumeContent {
   return new Map(files);
 }
 
-/** The files of such a volume as they should be now. Throws VolumeError with kubelet's words. */
+/** Returns the volume's current desired files. Throws VolumeError with the kubelet's messages. */
 export async function contentOf(volume: Volume, context: ContentContext): Promise<VolumeContent> {
   const { configMap, secret, downwardAPI, projected } = volume;
   if (configMap) return checked(await configMapFiles(configMap, configMap.defaultMode ?? DEFAULT_MODE, context));

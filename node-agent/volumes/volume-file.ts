@@ -1,17 +1,20 @@
-/** Reads what containers have written into a volume, and nothing outside of it, whatever links they make meanwhile. */
+/**
+ * Reads a file that containers wrote to a volume. Never reads outside the volume, even if they create symlinks
+ * concurrently.
+ */
 import { open, readlink, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { VolumeError } from './pod-volumes.js';
 import { isInside, O_PATH } from './sub-path.js';
 
-/** Throws VolumeError, also for a file of more bytes. */
+/** Throws VolumeError, including for a file larger than `bytesMax`. */
 export async function readVolumeFile(folder: string, path: string, bytesMax: number): Promise<string> {
   const base = await realpath(folder);
   const found = await open(join(base, path), O_PATH).catch(({ code }: NodeJS.ErrnoException) => {
     throw new VolumeError(`cannot read "${path}": ${code}`);
   });
   try {
-    // What is open can't be exchanged any more.
+    // Check the open descriptor, which can no longer be swapped.
     const self = `/proc/self/fd/${found.fd}`;
     const stat = await found.stat();
     const { size } = stat;

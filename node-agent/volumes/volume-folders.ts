@@ -1,4 +1,7 @@
-/** Folders of this machine that are volumes of claims: `<root>/<namespace>_<claim>_<volume>`, so that whoever looks there finds his data. They outlive pods and agents. */
+/**
+ * Manages the directories that back persistent volumes. They are named `<root>/<namespace>_<claim>_<volume>`, so that
+ * users can find their data, and they outlive pods and agents.
+ */
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,18 +9,18 @@ import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { VolumeError } from './pod-volumes.js';
 
-/** Where they are in a data folder. */
+/** The subdirectory of the data directory that holds these volumes. */
 export const claimedVolumes = 'claimed-volumes';
-/** The same for images whose files are volumes. */
+/** The subdirectory that holds image volumes. */
 export const imageVolumes = 'image-volumes';
 
-/** Images run as any user. Nobody else gets here: the data folder is its owner's. */
+/** World-writable, because containers may run as any user. Only its owner can enter the data directory. */
 const MODE = 0o777;
-/** File systems that encrypt names have room for 143 characters. */
+/** File systems with encrypted names limit them to 143 characters. */
 const OWNER_CHARACTERS_MAX = 90;
 
 export class VolumeFolders {
-  /** By path. */
+  /** Removals in progress, by path. */
   readonly #removals = new Map<string, Promise<void>>();
 
   constructor(
@@ -25,18 +28,18 @@ export class VolumeFolders {
     private readonly asRoot: RootWork,
   ) {}
 
-  /** One that is there stays as it is, with the modes that its pods gave it. Throws VolumeError. */
+  /** An existing directory is left unchanged, including the modes that pods have set. Throws VolumeError. */
   async make(folder: VolumeDirectory): Promise<string> {
     const name = nameOf(folder);
     const [path, fresh] = [join(this.root, name), join(this.root, `.new-${name}`)];
     if (existsSync(path)) return path;
     await mkdir(fresh, { recursive: true, mode: 0o700 });
-    await chmod(fresh, MODE); // mkdir's mode is cut by the umask.
+    await chmod(fresh, MODE); // mkdir's mode is masked by the umask.
     await rename(fresh, path);
     return path;
   }
 
-  /** It may take long. Whoever asks again meanwhile waits for the same deletion. Throws VolumeError. */
+  /** May be slow. Concurrent calls share one deletion. Throws VolumeError. */
   remove(folder: VolumeDirectory): Promise<void> {
     const name = nameOf(folder);
     const path = join(this.root, name);
@@ -47,7 +50,7 @@ export class VolumeFolders {
     return removal;
   }
 
-  /** Renamed first: what is half deleted is never taken for somebody's data. */
+  /** Renames first, so that a partly deleted directory is never mistaken for a volume. */
   async #remove(path: string, gone: string): Promise<void> {
     await rename(path, gone).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
@@ -63,6 +66,6 @@ function nameOf({ namespace, claim, volume }: VolumeDirectory): string {
   return `${`${namespace}_${claim}`.slice(0, OWNER_CHARACTERS_MAX)}_${volume}`;
 }
 
-/** Whose they are, as `namespace/claim`, of names in such a folder. */
+/** Maps the names of volume directories to their claims, as `namespace/claim`. */
 export const ownersOf = (names: readonly string[]): readonly string[] =>
   names.filter((name) => !name.startsWith('.')).map((name) => name.split('_', 2).join('/'));

@@ -1,4 +1,4 @@
-/** Volumes whose content the agent writes: of ConfigMaps, Secrets, tokens and the pod's own fields. */
+/** Manages the volumes whose content the agent writes: ConfigMaps, Secrets, tokens and the downward API. */
 import { createHash } from 'node:crypto';
 import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -33,14 +33,17 @@ function digestOf(content: VolumeContent, places: ReadonlySet<string>): string {
 
 export class WrittenVolumes {
   readonly #tokens: TokenCache;
-  /** By pod and volume, of what is on the disk. Containers can't change that, and comparing the files each minute was most of what an idle pod cost. */
+  /**
+   * Digests of the content on disk, by pod and volume. Containers cannot modify these files, and comparing them every
+   * minute would dominate the cost of an idle pod.
+   */
   readonly #digests = new Map<string, Map<string, string>>();
 
   constructor(private readonly parts: WrittenVolumesParts) {
     this.#tokens = new TokenCache(parts.clock);
   }
 
-  /** While nobody can tell the content, what the pod was given before is good: its containers restart with it. */
+  /** If the content cannot be fetched, keeps the previously written files, so that the pod's containers can restart. */
   async make(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
     this.#digests.get(pod.metadata.uid)?.delete(volume.name);
     try {
@@ -61,7 +64,7 @@ export class WrittenVolumes {
     const digest = digestOf(content, places);
     const digests = this.#digests.get(uid) ?? new Map<string, string>();
     if (digests.get(volume.name) === digest) return;
-    digests.delete(volume.name); // A write that fails may have changed the files.
+    digests.delete(volume.name); // A failed write may still have changed the files.
     const path = folders.volume(uid, volume.name);
     await mkdir(path, { recursive: true, mode: 0o755 });
     await chmod(path, VOLUME_MODE);
@@ -71,12 +74,12 @@ export class WrittenVolumes {
         if (owner !== undefined) await asRoot({ kind: 'owner', path: join(directory, file), uid: owner });
       if (gid !== undefined) await asRoot({ kind: 'group', path: directory, group: { gid, readOnly: true } });
     });
-    // Containers have it read-only: nobody else could make these.
+    // Create nested mount points here, because containers mount the volume read-only.
     for (const place of places) await mkdir(join(path, place), { recursive: true, mode: 0o755 });
     this.#digests.set(uid, digests.set(volume.name, digest));
   }
 
-  /** Its tokens are of no more use. */
+  /** Drops a pod's cached tokens and digests. */
   forget(podUid: string): void {
     this.#tokens.forget(podUid);
     this.#digests.delete(podUid);
