@@ -18,7 +18,7 @@ export const scalerMutations: readonly Mutation[] = [
   },
   {
     name: 'an autoscaler never forgets what was proposed',
-    module: `${AUTOSCALING}scaling-memory.js`,
+    module: `${AUTOSCALING}scaling-history.js`,
     find: 'atMs > nowMs - seconds * 1000',
     replace: 'true',
   },

@@ -31,7 +31,7 @@ export const feedMutations: readonly Mutation[] = [
   {
     name: 'the newest revision of a store that has not been raised is believed',
     module: feed,
-    find: 'if (raiseDue)\n            throw this.#requestRaise();',
+    find: 'if (raiseDue)\n            throw this.#requestGenerationBump();',
     replace: '',
   },
   {
