@@ -10,7 +10,7 @@ export function responseStream(response: ServerResponse): BusStream {
     closed,
     frames: (async function* () {})(),
     async write(_channel, data) {
-      if (response.destroyed) throw new Error('the reader has left');
+      if (response.destroyed) throw new Error('the client closed the connection');
       if (response.write(data)) return;
       await Promise.race([closed, new Promise<void>((resolve) => response.once('drain', resolve))]);
     },

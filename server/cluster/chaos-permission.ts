@@ -30,6 +30,6 @@ export async function checkChaos(store: Pick<SnapshotStore, 'getRecord'>, settin
 function assertAllowed(recorded: Uint8Array | undefined, { cluster, allowChaos }: ChaosSettings): void {
   if (!allowChaos || (recorded && Buffer.from(recorded).toString() === allowed)) return;
   throw new SettingsError(
-    `cluster ${cluster} was founded without --allow-chaos, and never takes faults on purpose: leave the flag out, or found another cluster with --cluster NAME --allow-chaos`,
+    `cluster ${cluster} was created without --allow-chaos and never accepts fault injection: remove the flag, or create another cluster with --cluster NAME --allow-chaos`,
   );
 }

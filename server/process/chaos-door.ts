@@ -77,7 +77,7 @@ export class ChaosDoor {
   async #answer(methods: Methods, { method, message }: Ask): Promise<unknown> {
     const handle = Object.hasOwn(methods, method) ? methods[method] : undefined;
     if (!handle) throw new BadRequestError(`${this.identity.role}s know no fault ${method}`);
-    if (method !== 'describe') this.ports.logger.warn({ method, message }, 'a fault on purpose');
+    if (method !== 'describe') this.ports.logger.warn({ method, message }, 'injecting a fault');
     return handle(message);
   }
 
@@ -117,7 +117,12 @@ export class ChaosDoor {
     const wake = `setTimeout(() => process.kill(${process.pid}, 'SIGCONT'), ${forMs + replyGraceMs})`;
     const waker = spawn(process.execPath, ['-e', wake], { detached: true, stdio: 'ignore' });
     waker.unref();
-    waker.once('error', (error) => this.ports.logger.error({ error: error.message }, 'no pause: nobody could end it'));
+    waker.once('error', (error) =>
+      this.ports.logger.error(
+        { error: error.message },
+        'refused to pause: the helper process that resumes this one could not start',
+      ),
+    );
     waker.once('spawn', () => setTimeout(() => process.kill(process.pid, 'SIGSTOP'), replyGraceMs));
     return this.#done(`paused for ${forMs / 1_000} s`);
   }

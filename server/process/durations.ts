@@ -4,7 +4,8 @@ import { parseDurationMs } from '../../schemas/go/duration.js';
 /** Throws a one-line Error if `text` is not a duration. */
 export function durationMs(text: string): number {
   const ms = parseDurationMs(text.trim());
-  if (ms === undefined) throw new Error(`${JSON.stringify(text)} is no duration: write 500ms, 10s or 2m`);
+  if (ms === undefined)
+    throw new Error(`${JSON.stringify(text)} is not a duration: use a value such as 500ms, 10s or 2m`);
   return ms;
 }
 

@@ -21,7 +21,7 @@ export function showActor(address: string, options: ActorsOptions): Promise<void
     const report = await operator.actor(address);
     if (!report)
       throw new Error(
-        `no host has ${address}: an address is TYPE/NAMESPACE/NAME or TYPE/NAME (pods/default/web-0, deployments.apps/default/web, bidder/pool-1), or a controller's name`,
+        `actor ${address} was not found on any host: use TYPE/NAMESPACE/NAME or TYPE/NAME (pods/default/web-0, deployments.apps/default/web, bidder/pool-1), or a controller's name`,
       );
     return options.output === 'json' ? [JSON.stringify(report, null, 2)] : actorLines(report);
   });

@@ -52,7 +52,8 @@ export class Operator {
   /** Collects a report from every host. Throws if none answers. */
   async hosts(budgetMs = defaultTimeoutMs): Promise<HostsSnapshot> {
     const [first] = await this.gather<HostReport>(adminSubject, 'report', {}, 1, budgetMs);
-    if (!first) throw new Error(`no host of cluster ${this.cluster} answers on this NATS: check --bus and --cluster`);
+    if (!first)
+      throw new Error(`no host of cluster ${this.cluster} responds on this NATS server: check --bus and --cluster`);
     const expect = new Set([...first.living, first.host]).size;
     const reports =
       expect === 1 ? [first] : await this.gather<HostReport>(adminSubject, 'report', {}, expect, budgetMs);

@@ -32,7 +32,10 @@ export function parseAction(line: string): Action {
   const { words, flags } = split(line);
   const [verb = '', ...rest] = words;
   const allowed = flagsOf[verb];
-  if (!allowed) throw new ChaosError(`${quoted(line)}: ${quoted(verb)} is none of ${Object.keys(flagsOf).join(', ')}`);
+  if (!allowed)
+    throw new ChaosError(
+      `${quoted(line)}: unknown action ${quoted(verb)}; use one of ${Object.keys(flagsOf).join(', ')}`,
+    );
   for (const flag of flags.keys())
     if (!allowed.includes(flag)) throw new ChaosError(`${quoted(line)}: ${verb} has no --${flag}`);
   if (rest.length !== (effects.includes(verb) ? 1 : 2))
@@ -50,15 +53,13 @@ export function parseAction(line: string): Action {
 
 /** Throws ChaosError if `what` cannot be killed. */
 export function killOf(what: string, select: string): Action {
-  if (!killTargets.includes(what))
-    throw new ChaosError(`${quoted(what)} can't be killed: it is ${orList(killTargets)}`);
+  if (!killTargets.includes(what)) throw new ChaosError(`cannot kill ${quoted(what)}: use ${orList(killTargets)}`);
   return { kind: 'kill', what: what as KillTarget, select };
 }
 
 /** Throws ChaosError if `what` cannot be paused or `time` is not a duration. */
 export function pauseOf(what: string, select: string, time: string): Action {
-  if (!pauseTargets.includes(what))
-    throw new ChaosError(`${quoted(what)} can't be paused: it is ${orList(pauseTargets)}`);
+  if (!pauseTargets.includes(what)) throw new ChaosError(`cannot pause ${quoted(what)}: use ${orList(pauseTargets)}`);
   return { kind: 'pause', what: what as PauseTarget, select, forMs: durationMs(time) };
 }
 
@@ -70,7 +71,7 @@ export function busFaultOf(
 ): Action {
   const rate = Number(options.rate);
   if (options.rate.trim() === '' || !(rate >= 0 && rate <= 1))
-    throw new ChaosError(`a rate is a number from 0 to 1, not ${quoted(options.rate)}`);
+    throw new ChaosError(`the rate must be a number from 0 to 1, not ${quoted(options.rate)}`);
   const delayMs = effect === 'delay' ? durationMs(options.by ?? defaultDelay) : 0;
   return { kind: 'bus', fault: { effect, subject, rate, delayMs, forMs: durationMs(options.for) } };
 }

@@ -37,7 +37,7 @@ export class ClusterFaults {
     const found = await this.operator.gather<ProcessReport>(chaosSubject, 'describe', {}, processesMax, listenMs);
     if (found.length > 0) return found;
     throw new ChaosError(
-      `no process of cluster ${this.operator.cluster} takes faults on purpose: it must be founded, and its processes started, with --allow-chaos`,
+      `no process of cluster ${this.operator.cluster} accepts fault injection: create the cluster and start its processes with --allow-chaos`,
     );
   }
 
@@ -105,7 +105,7 @@ export class ClusterFaults {
     const available = (await this.processes()).filter((one) => one.role === role).map(({ name }) => name);
     const name = pick(available, select, role, this.random);
     if (essentialRoles.includes(role) && available.length < 2)
-      throw new ChaosError(`${role} ${name} is left alone: no other ${role} that takes faults is there`);
+      throw new ChaosError(`skipped ${role} ${name}: it is the last ${role} that accepts fault injection`);
     const done = await this.#request<ChaosResult>(chaosProcessSubject(`${role}_${name}`), method, message);
     return { what: role, name, lines: [done.what] };
   }
@@ -157,7 +157,7 @@ export class ClusterFaults {
       ),
     );
     const lines = done.flatMap((one) => (one?.isDone ? [one.what] : []));
-    if (lines.length === 0) throw new ChaosError(`no host that takes faults has ${what}`);
+    if (lines.length === 0) throw new ChaosError(`no host that accepts fault injection owns ${what}`);
     return lines;
   }
 
@@ -179,7 +179,7 @@ export class ClusterFaults {
     } catch (error) {
       if (isNoResponder(error))
         throw new ChaosError(
-          `${nameOf(subject, message)} takes no faults: it was started without --allow-chaos, or is gone`,
+          `${nameOf(subject, message)} does not accept fault injection: it was started without --allow-chaos, or has exited`,
         );
       if (error instanceof AskTimeoutError) throw new ChaosError(`${nameOf(subject, message)} does not answer`);
       throw error;

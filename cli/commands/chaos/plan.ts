@@ -89,7 +89,7 @@ function parseStep(value: unknown, where: string): Step {
 function parseRate(value: unknown, where: string): Rate {
   const rate = mapping(value, where, ['every', 'do']);
   const everyMs = duration(rate['every'], `${where}.every`, limits.forMsMax);
-  if (everyMs < 100) throw new ChaosError(`${where}.every is at least 100ms`);
+  if (everyMs < 100) throw new ChaosError(`${where}.every must be at least 100ms`);
   return { everyMs, action: action(rate['do'], where) };
 }
 
@@ -100,7 +100,7 @@ function action(value: unknown, where: string): Action {
 
 function duration(value: unknown, where: string, mostMs: number): number {
   const ms = within(where, () => durationMs(String(value)));
-  if (ms > mostMs) throw new ChaosError(`${where} is at most ${mostMs / 60_000} minutes`);
+  if (ms > mostMs) throw new ChaosError(`${where} must be at most ${mostMs / 60_000} minutes`);
   return ms;
 }
 
@@ -108,7 +108,7 @@ function number(value: unknown, where: string, most: number): number {
   if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
     throw new ChaosError(`${where} is a number, which is written without quotes: ${value}`);
   if (typeof value !== 'number' || !(value >= 0 && value <= most))
-    throw new ChaosError(`${where} is a number from 0 to ${most}`);
+    throw new ChaosError(`${where} must be a number from 0 to ${most}`);
   return value;
 }
 
@@ -127,7 +127,7 @@ function list(value: unknown, where: string): readonly unknown[] {
 }
 
 function parsed(text: Uint8Array | string): unknown {
-  return within('the plan is no YAML', () => readSettings(text));
+  return within('the plan is not valid YAML', () => readSettings(text));
 }
 
 function within<T>(where: string, work: () => T): T {

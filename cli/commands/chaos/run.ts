@@ -186,7 +186,7 @@ class ChaosRun {
     this.#recovering = this.#recovering.map((one) => ({ ...one, fromMs: Math.min(one.fromMs, nowMs) }));
     const asleepMs = this.#pausedUntilMs - this.#sinceStart();
     if (asleepMs > 0) {
-      this.progress.say(`Waiting ${Math.ceil(asleepMs / 1_000)} s for who is paused.`);
+      this.progress.say(`Waiting ${Math.ceil(asleepMs / 1_000)} s for paused processes to resume.`);
       await pause(asleepMs);
     }
     const endMs = performance.now() + this.plan.calmMs;
@@ -274,7 +274,7 @@ async function clientFor(
 ): Promise<ClusterClient | undefined> {
   if (writesPerSecond === 0) return undefined;
   if (kubeconfig || process.env['KUBECONFIG']) return ClusterClient.connect(kubeconfig ? { kubeconfig } : {});
-  progress.say('Without --kubeconfig nothing is written and no watch is checked: only what hosts tell is.');
+  progress.say('Without --kubeconfig, no load is generated and only shard ownership is checked.');
   return undefined;
 }
 

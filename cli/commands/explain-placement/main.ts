@@ -39,7 +39,7 @@ function targetOf(text: string): { readonly type: 'pod' | 'daemonset'; readonly 
   const isOne = name !== '' && more.length === 0;
   if (isOne && PODS.includes(type)) return { type: 'pod', name };
   if (isOne && DAEMON_SETS.includes(type)) return { type: 'daemonset', name };
-  throw new Error(`${JSON.stringify(text)} is no pod: write its name, or daemonset/NAME, and the namespace after -n`);
+  throw new Error(`${JSON.stringify(text)} is not a pod name: use NAME or daemonset/NAME, and -n for the namespace`);
 }
 
 interface ExplainResult {
@@ -71,10 +71,13 @@ async function read(client: ClusterClient, name: string, namespace: string): Pro
     const { code, message, reason } = error.status;
     if (code === 404 && reason === 'NotFound' && message?.includes(name))
       throw new Error(`there is no pod ${name} in namespace ${namespace}: -n names another one`);
-    if (code === 404) throw new Error('this server explains no placements: is it Troupe, and as new as this command?');
+    if (code === 404)
+      throw new Error(
+        'the server does not explain placements: check that it is Troupe, and not older than this command',
+      );
     if (code === 503 || code === 504)
       throw new Error(
-        `the auctioneer doesn't answer now (${message}): it is perhaps moving to another host, so try again`,
+        `the scheduler's auctioneer did not respond (${message}): it may be moving to another host, so try again`,
       );
     throw error;
   }

@@ -45,16 +45,16 @@ export async function k(args: readonly string[]): Promise<number> {
 /** Builds the command parser. `finish` receives the exit code of the command that ran. */
 export function programOf(finish: (code: number) => void): Command {
   const program = withHelpLayout(new Command(commandStart('k')))
-    .description('A small client for a Kubernetes cluster. Reads ./.troupe/admin.kubeconfig, or KUBECONFIG.')
+    .description('A small kubectl-like client. Uses KUBECONFIG or ./.troupe/admin.kubeconfig')
     .helpCommand(false)
     .exitOverride();
   const command = <O>(usage: string, description: string, lines: readonly string[], work: Work<O>) =>
     program
       .command(usage)
       .description(description)
-      .option('-n, --namespace <name>', 'the namespace')
-      .option('--kubeconfig <file>', 'the kubeconfig (default: KUBECONFIG, else the data folder has one)')
-      .option('--data <dir>', 'the data folder whose kubeconfig is meant (default: ./.troupe)')
+      .option('-n, --namespace <name>', 'Namespace of the objects')
+      .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+      .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
       .addHelpText('after', `\nExamples:\n${lines.map((line) => `  ${commandText('k', line)}`).join('\n')}\n`)
       .action(async (...given: unknown[]) => {
         const words = given
@@ -83,64 +83,69 @@ async function inSession<O>(args: readonly string[], options: O & CommonOptions,
 function addReading(command: AddCommand): void {
   command(
     'get <what...>',
-    'Shows objects as a table, YAML, JSON or names.',
+    'Show objects as a table, YAML, JSON or names',
     ['get pods -A', 'get deploy,pods -o wide', 'get pod/web-0 -o yaml', 'get pods -l app=hello -w'],
     async (session, args, options: GetOptions) => (await import('./get.js')).get(session, args, options),
   )
-    .option('-A, --all-namespaces', 'in all namespaces')
+    .option('-A, --all-namespaces', 'List objects in all namespaces')
     .addOption(new Option('-o, --output <format>', 'how').choices(['wide', 'yaml', 'json', 'name']))
-    .option('-w, --watch', 'then shows each change')
-    .option('-l, --selector <selector>', 'by labels: app=hello,tier!=db')
-    .option('--field-selector <selector>', 'by fields: status.phase=Running');
+    .option('-w, --watch', 'Watch for changes after listing')
+    .option('-l, --selector <selector>', 'Label selector, e.g. app=hello,tier!=db')
+    .option('--field-selector <selector>', 'Field selector, e.g. status.phase=Running');
   command(
     'describe <what...>',
-    'Tells what is known of objects, with their conditions, containers and events.',
+    'Show the details of objects, with their conditions, containers and events',
     ['describe pod web-0', 'describe deploy/hello', 'describe node'],
     async (session, args, options: { selector?: string }) =>
       (await import('./describe.js')).describe(session, args, options),
-  ).option('-l, --selector <selector>', 'by labels');
+  ).option('-l, --selector <selector>', 'Label selector');
   command(
     'rollout <subcommand> <what...>',
-    'Follows a rollout until it is done (status), or begins one: restart, or undo, which goes back to what history shows.',
+    'Manage a rollout: status, history, restart or undo',
     ['rollout status deployment/hello', 'rollout restart ds/logs', 'rollout undo sts/db --to-revision=2'],
     async (session, [subcommand, ...args], options: RolloutOptions) =>
       (await import('./rollout.js')).rollout(session, subcommand!, args, options),
   )
-    .option('--no-watch', 'with status: tells the state once')
-    .option('--to-revision <number>', 'with undo: to this one, not to the last', wholeNumber, 0);
+    .option('--no-watch', 'With status: print the current state without waiting')
+    .option(
+      '--to-revision <number>',
+      'With undo: the revision to roll back to, instead of the previous one',
+      wholeNumber,
+      0,
+    );
   command(
     'wait <what...>',
-    'Waits until objects have a condition, or are gone.',
+    'Wait until objects have a condition or are deleted',
     ['wait job/test --for=condition=Complete --timeout=5m', 'wait pods -l app=hello --for=delete'],
     async (session, args, options: WaitOptions) => (await import('./wait.js')).wait(session, args, options),
   )
     .requiredOption('--for <what>', 'condition=Ready, condition=Ready=False or delete')
-    .option('--timeout <duration>', 'for how long at most', '30s')
-    .option('-l, --selector <selector>', 'by labels')
-    .option('--all', 'all of the type in the namespace');
+    .option('--timeout <duration>', 'Maximum time to wait', '30s')
+    .option('-l, --selector <selector>', 'Label selector')
+    .option('--all', 'Select all objects of the type in the namespace');
 }
 
 function addWriting(command: AddCommand): void {
   command(
     'apply',
-    'Creates or changes objects so that they are as files say.',
-    [`apply -f ${exampleDisplayPath('hello.yaml')}`, 'apply -f folder/', 'apply -f - < web.yaml'],
+    'Create or update objects from manifests',
+    [`apply -f ${exampleDisplayPath('hello.yaml')}`, 'apply -f manifests/', 'apply -f - < web.yaml'],
     async (session, _args, options: ApplyOptions) => (await import('./apply.js')).apply(session, options),
   )
-    .requiredOption('-f, --filename <file...>', 'YAML or JSON file, folder, or - for stdin')
-    .addOption(new Option('--dry-run <where>', 'only checks').choices(['server']));
+    .requiredOption('-f, --filename <file...>', 'YAML or JSON file, directory, or - for stdin')
+    .addOption(new Option('--dry-run <where>', 'Validate without changing anything').choices(['server']));
   command(
     'create [what...]',
-    'Makes new objects from files, or a Job from an image or a CronJob.',
+    'Create objects from manifests, or a Job from an image or a CronJob',
     ['create -f pod.yaml', 'create job now --from=cronjob/nightly', 'create job try --image=busybox:1 -- date'],
     async (session, args, options: CreateOptions) => (await import('./create.js')).create(session, args, options),
   )
-    .option('-f, --filename <file...>', 'YAML or JSON file, folder, or - for stdin')
-    .option('--image <image>', 'what the Job runs')
-    .option('--from <cronjob>', 'whose Job it is: cronjob/nightly');
+    .option('-f, --filename <file...>', 'YAML or JSON file, directory, or - for stdin')
+    .option('--image <image>', 'Image that the Job runs')
+    .option('--from <cronjob>', 'CronJob to create the Job from, e.g. cronjob/nightly');
   command(
     'delete [what...]',
-    'Deletes objects and waits until they are gone.',
+    'Delete objects and wait until they are gone',
     [
       'delete pod web-0',
       `delete -f ${exampleDisplayPath('hello.yaml')}`,
@@ -149,54 +154,58 @@ function addWriting(command: AddCommand): void {
     ],
     async (session, args, options: DeleteOptions) => (await import('./delete.js')).remove(session, args, options),
   )
-    .option('-f, --filename <file...>', 'what the file names')
-    .option('-l, --selector <selector>', 'by labels')
-    .option('--all', 'all of the type in the namespace')
-    .option('--force', 'at once, without grace', false)
-    .option('--grace-period <seconds>', 'how long containers may take to end', wholeNumber)
+    .option('-f, --filename <file...>', 'Delete the objects in these manifests')
+    .option('-l, --selector <selector>', 'Label selector')
+    .option('--all', 'Select all objects of the type in the namespace')
+    .option('--force', 'Delete immediately, without graceful termination', false)
+    .option('--grace-period <seconds>', 'Seconds that containers get to terminate', wholeNumber)
     .addOption(
-      new Option('--cascade <how>', 'what becomes of what it owns').choices(['background', 'foreground', 'orphan']),
+      new Option('--cascade <how>', 'How to delete dependents, such as the pods of a Deployment').choices([
+        'background',
+        'foreground',
+        'orphan',
+      ]),
     )
-    .option('--ignore-not-found', 'what is gone already is no error')
-    .option('--no-wait', "doesn't wait until they are gone");
+    .option('--ignore-not-found', 'Succeed if an object does not exist')
+    .option('--no-wait', 'Return without waiting for the deletion to finish');
   command(
     'scale <what...>',
-    'Sets how many replicas there are.',
+    'Set the number of replicas',
     ['scale deployment/hello --replicas=5', 'scale deployment hello --replicas=0'],
     async (session, args, { replicas }: { replicas: number }) =>
       (await import('./scale.js')).scale(session, args, replicas),
-  ).requiredOption('--replicas <count>', 'how many', wholeNumber);
+  ).requiredOption('--replicas <count>', 'Number of replicas', wholeNumber);
 }
 
 function addContainers(command: AddCommand): void {
   command(
     'logs [pod]',
-    'Prints what containers wrote.',
+    "Print a container's logs",
     ['logs web-0', 'logs -f deployment/hello', 'logs web-0 -c sidecar --tail=20', 'logs web-0 -p'],
     async (session, [pod], options: LogsOptions) => (await import('./logs.js')).logs(session, pod, options),
   )
-    .option('-c, --container <name>', 'which container')
-    .option('-f, --follow', 'and what comes')
-    .option('-p, --previous', 'of the container before the last restart')
-    .option('--tail <lines>', 'only the last lines', Number)
-    .option('--since <seconds>', 'only of the last time; also 90s, 10m')
-    .option('--timestamps', 'with times')
-    .option('-l, --selector <selector>', 'of all pods with these labels');
+    .option('-c, --container <name>', 'Container name')
+    .option('-f, --follow', 'Stream new log lines')
+    .option('-p, --previous', "Print the logs of the container's previous instance")
+    .option('--tail <lines>', 'Number of most recent lines to print', Number)
+    .option('--since <seconds>', 'Print only recent lines, e.g. 90s or 10m')
+    .option('--timestamps', 'Prefix each line with its timestamp')
+    .option('-l, --selector <selector>', 'Label selector; prints the logs of all matching pods');
   command(
     'exec <pod> <command...>',
-    'Runs a command in a container.',
+    'Run a command in a container',
     ['exec -it hello-abc -- sh', 'exec deploy/hello -- ls /www'],
     async (session, [pod, ...words], options: ExecOptions) =>
       (await import('./exec.js')).exec(session, pod!, words, options),
   )
-    .option('-c, --container <name>', 'which container')
-    .option('-i, --stdin', 'passes our input to it')
-    .option('-t, --tty', 'with a terminal');
+    .option('-c, --container <name>', 'Container name')
+    .option('-i, --stdin', 'Pass stdin to the container')
+    .option('-t, --tty', 'Allocate a terminal');
 }
 
 function wholeNumber(text: string): number {
   const number = Number(text);
-  if (!Number.isInteger(number) || number < 0) throw new InvalidArgumentError('It is a whole number.');
+  if (!Number.isInteger(number) || number < 0) throw new InvalidArgumentError('Must be a non-negative integer.');
   return number;
 }
 

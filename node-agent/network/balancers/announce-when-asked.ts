@@ -12,7 +12,7 @@ export function announceWhenAsked(parts: AnnouncingParts): void {
     import('./announced-addresses.js')
       .then(({ AnnouncedAddresses }) => new AnnouncedAddresses(parts))
       .catch((error: Error) =>
-        parts.logger.warn({ error: error.message }, 'load balancers may not answer at their addresses'),
+        parts.logger.warn({ error: error.message }, 'failed to announce load balancer addresses'),
       );
   };
   const leave = services.onChange(look);

@@ -45,7 +45,7 @@ export class AnnouncedAddresses {
     this.#working = this.#working
       .then(() => this.#keep())
       .catch((error: Error) =>
-        this.parts.logger.warn({ error: error.message }, 'load balancers may not answer at their addresses'),
+        this.parts.logger.warn({ error: error.message }, 'failed to announce load balancer addresses'),
       );
   }
 
