@@ -23,7 +23,7 @@ export function addNetwork(program: Command): void {
     .helpCommand(false);
   asDefaultSubcommand(withKubeconfigFlags(network.command('show', { isDefault: true })))
     .description("List a node's Service addresses, endpoints and routes, and when they last changed")
-    .option('--node <name>', 'Node to query (required if there are several)')
+    .option('--node <name>', 'Node to query; required if there are several (default: the only node)')
     .option('-n, --namespace <name>', 'Show only Services in this namespace')
     .addHelpText('after', examples('network', ['', '--node a -n shop']))
     .action(async (options) => (await import('./main.js')).showNetwork(options));
