@@ -138,7 +138,7 @@ function valueFlags(option: Option, value: unknown): string[] {
 
 function scalarText(node: unknown): string {
   if (node !== null && !isScalar(node)) throw new Error('must be text, written as on the command line');
-  if (node === null || (node.type === 'PLAIN' && /^(|~|null)$/.test(String(node.value ?? ''))))
+  if (node === null || (node.type === 'PLAIN' && /^(|~|null)$/.test(String(node.value))))
     throw new Error('has no value; add one or remove the key');
   return String(node.value);
 }
