@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { parse } from 'yaml';
+import { processCommands } from '../../../fleet/settings/setting-flags.js';
 import { generatePermissions } from '../../../cli/commands/permissions/main.js';
 import { root } from '../../harness/source-rules.js';
 
@@ -11,7 +12,8 @@ const compose = path.join(root, 'deploy', 'compose');
 const systemd = path.join(root, 'deploy', 'systemd');
 const units = readdirSync(systemd).filter((name) => name.endsWith('.service'));
 const read = (...names: readonly string[]) => readFileSync(path.join(...names), 'utf8');
-const commandLine = read(root, 'cli', 'main.ts') + read(root, 'cli', 'commands', 'process-commands.ts');
+const processFlags = Object.values(processCommands()).flatMap(({ options }) => options.map(({ long }) => long));
+const otherCommands = read(root, 'cli', 'main.ts');
 
 const fieldsOfServices = [
   'build',
@@ -66,7 +68,9 @@ test('every flag in the examples is one of the command line', (t) => {
   t.true(flags.size > 9);
   const others = ['--config', '--build', '--wait', '--kubeconfig']; // Of nats-server, Docker Compose and kubectl.
   t.deepEqual(
-    [...flags].filter((flag) => !commandLine.includes(`'${flag} `) && !others.includes(flag)),
+    [...flags].filter(
+      (flag) => !processFlags.includes(flag) && !otherCommands.includes(`'${flag} `) && !others.includes(flag),
+    ),
     [],
   );
 });

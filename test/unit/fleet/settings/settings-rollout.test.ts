@@ -48,5 +48,5 @@ test('a process that is only slow is not rolled back, and no further machine is 
 
 test('a change that lost against a simultaneous one is reported', async (t) => {
   const { done } = cluster((machine) => (machine === 'm2' ? { settings: { ...next, changedOn: 'm3' } } : {}));
-  await t.throwsAsync(done, { message: /changed on m3 at the same time/ });
+  await t.throwsAsync(done, { message: /changed concurrently on m3/ });
 });
