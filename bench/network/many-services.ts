@@ -5,7 +5,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { SubscribedFeed } from '../../node-agent/feeds/subscribed-feed.js';
 import { FeedRecords } from '../../node-agent/dns/feed-records.js';
-import { programPath } from '../../node-agent/network/machine-program.js';
+import { findExecutable } from '../../node-agent/network/executables.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';
 import { NftServiceRules } from '../../node-agent/network/services/nft-service-rules.js';
 import { ServiceFollower } from '../../node-agent/network/services/service-follower.js';
@@ -124,7 +124,7 @@ const fullMb = memoryMb();
 if (records.service('shop', 'web-5')?.ends.length !== 3) throw new Error('DNS has not heard of the Services');
 await follower.stop();
 
-const nft = programPath('nft')!;
+const nft = findExecutable('nft')!;
 const timed = (input: string): number => {
   const startedAt = performance.now();
   const { status, stderr } = spawnSync(nft, ['-f', '-'], { input });

@@ -3,7 +3,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { runProgram } from '../../node-agent/network/machine-program.js';
+import { runExecutable } from '../../node-agent/network/executables.js';
 import { NftServiceRules } from '../../node-agent/network/services/nft-service-rules.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -69,7 +69,7 @@ for (let round = 0; round < ROUNDS; round++) {
   await rules.load([{ kind: 'clusterIP', address: SERVICE, protocol: 'TCP', port: 80, ends, whenEmpty: 'refuse' }]);
   speeds.beside.push(sendTo(pods[1], PORT));
   speeds.byService.push(sendTo(SERVICE, 80));
-  await runProgram('nft', ['delete', 'table', 'inet', 'troupe-bench']);
+  await runExecutable('nft', ['delete', 'table', 'inet', 'troupe-bench']);
 }
 for (const process of [taking, client, server]) process.kill('SIGKILL');
 process.stdout.write(`${JSON.stringify(speeds satisfies Speeds)}\n`);

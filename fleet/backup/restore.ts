@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { flushTreeSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';
@@ -99,8 +99,8 @@ async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet
   const own = path.join(data, 'redis');
   const folder = path.join(own, 'appendonlydir');
   const name = 'appendonly.aof.1.base.rdb';
-  makeFolder(data, 0o711);
-  makeFolder(folder, 0o700);
+  ensureDirectory(data, 0o711);
+  ensureDirectory(folder, 0o700);
   try {
     const base = path.join(folder, name);
     await pipeline(createReadStream(file, { start: storeOffset }), createWriteStream(base, { mode: 0o600 }));

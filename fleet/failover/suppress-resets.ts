@@ -4,7 +4,7 @@
  * machine has the address. Resets for established connections that a new owner does not know have different flags and
  * still pass.
  */
-import { runProgram } from '../../node-agent/network/machine-program.js';
+import { runExecutable } from '../../node-agent/network/executables.js';
 
 const table = 'troupe-keeper';
 /** Idempotent: it creates the table before deleting it. */
@@ -20,9 +20,9 @@ export async function suppressResets(address: string, port: number): Promise<voi
     '}',
     '}',
   ];
-  await runProgram('nft', ['-f', '-'], `${deleteTable}${lines.join('\n')}\n`);
+  await runExecutable('nft', ['-f', '-'], `${deleteTable}${lines.join('\n')}\n`);
 }
 
 export async function restoreResets(): Promise<void> {
-  await runProgram('nft', ['-f', '-'], deleteTable);
+  await runExecutable('nft', ['-f', '-'], deleteTable);
 }

@@ -6,7 +6,7 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { localControlPlaneNode, servesApi } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { installDebianPackages, runVisibly } from '../../server/process/debian-install.js';
@@ -16,7 +16,7 @@ import { FleetDirectory } from '../state/fleet-directory.js';
 import { machineUnit } from './machine-unit.js';
 import { updateInstallManifest } from '../state/install-manifest.js';
 import { hasSystemd, type MachinePlan, unitFile } from './machine-plan.js';
-import { forgetTold, readTold } from '../state/told.js';
+import { clearProcessStatus, readProcessStatus } from '../state/process-status.js';
 
 const readyDeadlineMs = 120_000;
 const pollIntervalMs = 200;
@@ -56,7 +56,7 @@ export async function startMachine(
 ): Promise<void> {
   const line = [...process.execArgv, process.argv[1]!, 'run', '--fleet', fleet];
   if (runtime !== '') line.push('--runtime', runtime);
-  makeFolder(data, 0o711);
+  ensureDirectory(data, 0o711);
   if (hasSystemd()) {
     writeFileAtomicSync(unitFile, machineUnit([process.execPath, ...line], data), 0o644);
     await runVisibly('systemctl', ['daemon-reload']);
@@ -84,7 +84,7 @@ export async function restartMachine(
   const runtime = runningCluster(path.join(data, 'machine'))?.runtime ?? '';
   if (hasSystemd()) await runVisibly('systemctl', ['stop', path.basename(unitFile)]);
   await stopMachineProcesses(data);
-  forgetTold(data);
+  clearProcessStatus(data);
   meanwhile();
   await startMachine({ fleet: folder.file, data, runtime, progress }, localControlPlaneNode(fleet) !== undefined);
 }
@@ -107,7 +107,7 @@ export async function waitUntilReady(
   files: readonly string[] = [],
 ): Promise<void> {
   for (const endMs = Date.now() + readyDeadlineMs; ; await pause(pollIntervalMs)) {
-    const { ready, last } = readTold(data);
+    const { ready, last } = readProcessStatus(data);
     const pending = processes.filter((name) => !ready.includes(name));
     if (pending.length === 0 && files.every((file) => existsSync(file))) return;
     if (Date.now() < endMs) continue;

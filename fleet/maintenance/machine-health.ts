@@ -3,7 +3,7 @@ import { type Fleet, localControlPlaneNode, servesApi } from '../../schemas/flee
 import { commandLine } from '../../server/process/command-line.js';
 import { hasSystemd } from '../install/machine-plan.js';
 import { describeLostAddress } from '../state/own-address.js';
-import { readTold } from '../state/told.js';
+import { readProcessStatus } from '../state/process-status.js';
 
 export function describeStopped({ machine, cluster }: Fleet): string {
   const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');
@@ -14,7 +14,7 @@ export function describeStopped({ machine, cluster }: Fleet): string {
 export function machineProblems(fleet: Fleet): readonly string[] {
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) return [lostAddress];
-  const { ready, last } = readTold(fleet.data);
+  const { ready, last } = readProcessStatus(fleet.data);
   const processes = localControlPlaneNode(fleet)
     ? ['host', ...(servesApi(fleet) ? ['gateway'] : []), 'node']
     : ['node'];

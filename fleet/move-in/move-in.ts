@@ -6,8 +6,8 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { claimedVolumes } from '../../node-agent/volumes/volume-folders.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { claimedVolumes } from '../../node-agent/volumes/volume-directories.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
@@ -74,9 +74,9 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
   const volumes = new Set(existsSync(oldVolumes) ? readdirSync(oldVolumes) : []);
   const executable = findExecutable('redis-server') ?? 'redis-server';
   const redis = { executable, directory: path.join(data, 'redis'), port: ports.redis, cluster };
-  makeFolder(data, 0o711);
+  ensureDirectory(data, 0o711);
   try {
-    for (const own of [redis.directory, path.dirname(volumesFolder)]) makeFolder(own, 0o700);
+    for (const own of [redis.directory, path.dirname(volumesFolder)]) ensureDirectory(own, 0o700);
     if (volumes.size > 0)
       await progress.step('Copying volumes', () =>
         run('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesFolder]),

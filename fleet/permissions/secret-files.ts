@@ -4,12 +4,12 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { newUserKey, type UserKey, parseUserSeed } from '../../bus/user-keys.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { PermissionsError } from './members.js';
 
 /** Creates a directory with mode 0700 for secrets. */
 export function makePrivateDirectory(folder: string): string {
-  makeFolder(folder, 0o700);
+  ensureDirectory(folder, 0o700);
   return folder;
 }
 

@@ -7,7 +7,7 @@ import { processRoles, settingCatalog } from './setting-flags.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
-import { readTold } from '../state/told.js';
+import { readProcessStatus } from '../state/process-status.js';
 
 export const SETTINGS_POLL_MS = 15_000;
 const firstAnswerMs = 1_000;
@@ -36,7 +36,7 @@ export class SettingsFollower {
 
   status(): SettingsStatus {
     const fleet = this.folder.read();
-    const told = readTold(fleet.data);
+    const told = readProcessStatus(fleet.data);
     const isRestarting = this.#applying > 0;
     const roles = processRoles.filter((role) => role !== 'gateway' || servesApi(fleet));
     const pending = roles.filter((role) => isRestarting || !told.ready.includes(role));

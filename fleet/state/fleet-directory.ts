@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, parseFleetFile, localControlPlaneNode, fleetSecretFiles } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
@@ -35,7 +35,7 @@ export class FleetDirectory {
 
   /** The file is world-readable, because it contains no secrets. */
   write(fleet: Fleet): void {
-    makeFolder(this.directory, 0o755);
+    ensureDirectory(this.directory, 0o755);
     writeFileAtomicSync(this.file, `${JSON.stringify(fleet, undefined, 2)}\n`, 0o644);
   }
 
@@ -53,7 +53,7 @@ export class FleetDirectory {
   }
 
   writeSecret(name: keyof typeof fleetSecretFiles, text: string): void {
-    makeFolder(path.dirname(this.path(name)), 0o700);
+    ensureDirectory(path.dirname(this.path(name)), 0o700);
     writeFileAtomicSync(this.path(name), `${text.trim()}\n`, 0o600);
   }
 

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { entriesIn, isMountPoint } from '../../server/process/machine-directories.js';
 
 export interface InstallManifest {
@@ -55,6 +55,6 @@ export function updateInstallManifest(folder: string, made: InstallManifest): vo
     existing: both('existing'),
     mounts: { ...before.mounts, ...made.mounts },
   };
-  makeFolder(folder, 0o755);
+  ensureDirectory(folder, 0o755);
   writeFileAtomicSync(fileIn(folder), `${JSON.stringify(all, undefined, 2)}\n`, 0o600);
 }

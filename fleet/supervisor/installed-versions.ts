@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { type Release, release, DEFAULT_FORMAT } from '../../schemas/release.js';
 import { settingCatalog } from '../settings/setting-flags.js';
 
@@ -53,7 +53,7 @@ export class InstalledVersions {
     if (!existsSync(own)) {
       const unfinished = `${own}.new`;
       rmSync(unfinished, { recursive: true, force: true });
-      makeFolder(path.join(unfinished, bundle));
+      ensureDirectory(path.join(unfinished, bundle));
       copyBundle(path.dirname(main), unfinished);
       writeFileAtomicSync(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
       writeFileAtomicSync(path.join(unfinished, 'release.json'), JSON.stringify(release), 0o644);

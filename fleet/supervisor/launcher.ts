@@ -18,7 +18,7 @@ import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { isReadyNotification, READY_FD_VARIABLE } from '../../server/process/readiness.js';
 import type { Launcher, ProcessSpec, RunningProcess } from './supervisor.js';
-import { STARTING } from '../state/told.js';
+import { STARTING } from '../state/process-status.js';
 
 const run = promisify(execFile);
 const reloadDeadlineMs = 10_000;

@@ -13,7 +13,7 @@ import { execSelectedVersion, InstalledVersions } from './installed-versions.js'
 import { ProcessLauncher } from './launcher.js';
 import { missingMount, readInstallManifest } from '../state/install-manifest.js';
 import { Supervisor } from './supervisor.js';
-import { ToldFile } from '../state/told.js';
+import { ProcessStatusFile } from '../state/process-status.js';
 
 export interface RunOptions {
   readonly fleet: string;
@@ -38,7 +38,7 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
     writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
     life.cleanups.push(() => removeRunFile(own));
     keepOutputRotated([path.join(data, 'run.log')]);
-    const told = new ToldFile(data);
+    const told = new ProcessStatusFile(data);
     const say = (line: string) => {
       told.hear(line);
       life.progress.say(line);

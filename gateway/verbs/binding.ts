@@ -8,7 +8,7 @@ import { decodeBody } from '../request-body.js';
 import type { ResourceCall } from '../resource-call.js';
 import { jsonResponse } from '../respond.js';
 import { readEntry } from './get.js';
-import { checkReplacement, placeNewObject } from './object-identity.js';
+import { checkReplacement, prepareNewIdentity } from './object-identity.js';
 import { checkPreconditions, preconditionsOf } from './update.js';
 import { writeOptionsOf } from './write-options.js';
 
@@ -51,7 +51,7 @@ export async function bind(call: ResourceCall): Promise<ApiResponse> {
 /** POST bindings: the legacy form, in which only the body names the pod. */
 export async function bindNamed(call: ResourceCall): Promise<ApiResponse> {
   const { binding, isDryRun } = readBinding(call);
-  placeNewObject(call, binding);
+  prepareNewIdentity(call, binding);
   const path = { ...call.path, resource: pod.plural, name: binding.metadata.name };
   return award({ ...call, definition: pod, path }, binding, isDryRun);
 }

@@ -5,7 +5,7 @@ import type { ApiResponse } from '../api-request.js';
 import { createOrTakeOver, mayTakeOver } from '../offered/takeover.js';
 import { decodeBody } from '../request-body.js';
 import type { ResourceCall } from '../resource-call.js';
-import { placeNewObject } from './object-identity.js';
+import { prepareNewIdentity } from './object-identity.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
 import { negotiateWrite, writtenResponse } from './written-response.js';
 
@@ -13,7 +13,7 @@ export async function create(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiateWrite(call);
   const options = writeOptionsOf(call.query, 'CreateOptions');
   const draft = decodeBody(call, call.definition, options.fieldValidation) as Draft;
-  placeNewObject(call, draft);
+  prepareNewIdentity(call, draft);
   const { resourceVersion } = draft.metadata;
   if (resourceVersion && resourceVersion !== '0')
     throw new StatusError(500, '', 'resourceVersion should not be set on objects to be created');

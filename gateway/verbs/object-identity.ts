@@ -19,7 +19,7 @@ function setNamespace({ definition, path }: ResourceCall, metadata: Draft['metad
 }
 
 /** For an object to be created. Throws BadRequestError. */
-export function placeNewObject(call: ResourceCall, object: Draft): void {
+export function prepareNewIdentity(call: ResourceCall, object: Draft): void {
   setNamespace(
     call,
     metadataOf(object),

@@ -12,7 +12,7 @@ import { negotiate } from '../negotiation.js';
 import { decodeBody } from '../request-body.js';
 import type { ResourceCall, Verb } from '../resource-call.js';
 import { admitUnstored } from './admit-unstored.js';
-import { placeNewObject } from './object-identity.js';
+import { prepareNewIdentity } from './object-identity.js';
 import { reviewedSelectors } from './reviewed-selectors.js';
 import { writeOptionsOf } from './write-options.js';
 
@@ -93,7 +93,7 @@ async function answerReview(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiate(call.request, call.query.get('pretty'), ['object']);
   const { fieldValidation } = writeOptionsOf(call.query, 'CreateOptions');
   const object = decodeBody(call, definition, fieldValidation);
-  placeNewObject(call, object);
+  prepareNewIdentity(call, object);
   const errors = definition.validate(object);
   if (errors.length > 0) throw new InvalidError({ ...definition, name: '' }, errors);
   const review = await admitUnstored(call, 'CREATE', object);

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { PodCgroupResources } from '../../schemas/kinds/pod/pod-cgroup-resources.js';
-import { podFolder } from './cgroup-paths.js';
+import { podCgroupPath } from './cgroup-paths.js';
 import { cpuQuotaOf, cpuSharesOf } from './cgroup-parent.js';
 
 /** `parent` is the CgroupParent of the pod's containers. */
@@ -63,7 +63,7 @@ export async function applyPodCgroups(pods: readonly PodCgroup[], mount = MOUNT)
   const isUnified = existsSync(join(mount, 'cgroup.controllers'));
   const tiers = new Set<string>();
   for (const { parent, share } of pods) {
-    const folder = podFolder(parent);
+    const folder = podCgroupPath(parent);
     await write(mount, isUnified ? unifiedSettings(folder, share) : legacySettings(folder, share));
     if (isUnified) await enableGroupOomKill(join(mount, folder));
     tiers.add(dirname(folder));

@@ -5,9 +5,9 @@ import { cpus, freemem, totalmem, uptime } from 'node:os';
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { BlockDevices } from './block-devices.js';
-import { containerFolder, podFolder } from './cgroup-paths.js';
+import { containerCgroupPath, podCgroupPath } from './cgroup-paths.js';
 import type { DiskCounts } from './cgroup-files.js';
-import { type AskEngine, engineUsage } from './engine-usage.js';
+import { type QueryEngine, engineUsage } from './engine-usage.js';
 import { legacyUsage } from './legacy-cgroup.js';
 import { networkOf } from './network-devices.js';
 import { unifiedUsage } from './unified-cgroup.js';
@@ -33,7 +33,7 @@ export class CgroupUsage implements UsageReader {
     /** A directory on the disk that holds the pods' data. */
     private readonly dataFolder: string,
     /** Fallback for containers whose cgroups are not visible here, as when Docker runs in a virtual machine. */
-    private readonly engine?: AskEngine,
+    private readonly engine?: QueryEngine,
     private readonly mount = MOUNT,
   ) {
     this.#isUnified = existsSync(path.join(mount, 'cgroup.controllers'));
@@ -51,10 +51,10 @@ export class CgroupUsage implements UsageReader {
   async pod(pod: MeteredPod, withDetails: boolean): Promise<PodUsage> {
     await nextTurn();
     const { cgroup, containers } = pod;
-    const folders = containers.map(({ state }) => (cgroup ? containerFolder(cgroup, state.id) : undefined));
+    const folders = containers.map(({ state }) => (cgroup ? containerCgroupPath(cgroup, state.id) : undefined));
     if (this.engine && !this.#isHere(folders[0])) return engineUsage(this.engine, pod);
     return {
-      whole: this.#group(cgroup && podFolder(cgroup), withDetails),
+      whole: this.#group(cgroup && podCgroupPath(cgroup), withDetails),
       containers: folders.map((folder) => this.#group(folder, withDetails)),
       network: withDetails ? this.#networkOf(folders[0]) : [],
     };
@@ -62,7 +62,7 @@ export class CgroupUsage implements UsageReader {
 
   /** Returns a container's usage, or undefined if its cgroup is not on this machine. `cgroup` is the pod's cgroup. */
   container(cgroup: string, id: string): Usage | undefined {
-    const folder = containerFolder(cgroup, id);
+    const folder = containerCgroupPath(cgroup, id);
     return this.#isHere(folder) ? this.#group(folder, false) : undefined;
   }
 

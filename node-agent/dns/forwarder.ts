@@ -8,13 +8,13 @@ import type { Random } from '../../runtime/process/random.js';
 import { type AgedAnswer, AnswerCache } from './answer-cache.js';
 import { dnsLimits } from './dns-limits.js';
 import { recordTypes, responseCodes } from './message-format.js';
-import { type AskedUpstream, questionOf, upstreamQuery } from './upstream-query.js';
+import { type UpstreamQuery, questionOf, upstreamQuery } from './upstream-query.js';
 import type { UpstreamServer, UpstreamServers } from './upstream-servers.js';
 
 /** Sends a query and returns the complete response, falling back to TCP if necessary. Rejects on timeout. */
 export type Exchange = (server: UpstreamServer, query: Buffer, questionBytes: number) => Promise<Buffer>;
 
-export interface ForwarderParts {
+export interface ForwarderDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -35,12 +35,12 @@ export class Forwarder {
   /** Probe names that were sent to a server to see whether they loop back. */
   readonly #probes = new Map<string, UpstreamServer>();
 
-  constructor(private readonly parts: ForwarderParts) {
+  constructor(private readonly parts: ForwarderDependencies) {
     this.#cache = new AnswerCache(parts.clock);
   }
 
   /** `name` must be lowercase. */
-  async ask(name: string, asked: AskedUpstream): Promise<AgedAnswer | NoAnswer> {
+  async ask(name: string, asked: UpstreamQuery): Promise<AgedAnswer | NoAnswer> {
     const probed = this.#probes.get(name);
     if (probed) return this.#onLoop(probed);
     const key = `${asked.question.toString('latin1').toLowerCase()}${asked.checkingDisabled}${asked.wantsSignatures}`;
@@ -57,7 +57,7 @@ export class Forwarder {
   }
 
   /** If a server returns a failure, the next one is tried. If all fail, the first failure is returned. */
-  async #queryServers(name: string, asked: AskedUpstream, key: string): Promise<Buffer | NoAnswer> {
+  async #queryServers(name: string, asked: UpstreamQuery, key: string): Promise<Buffer | NoAnswer> {
     const servers = await this.parts.servers.serversFor(name);
     if (servers.length === 0) return 'nobody';
     let failure: Buffer | undefined;
@@ -85,7 +85,7 @@ export class Forwarder {
     return [...asked.filter((server) => !restOf(server)), ...asked.filter((server) => restOf(server))];
   }
 
-  async #exchange(server: UpstreamServer, asked: AskedUpstream): Promise<Buffer | undefined> {
+  async #exchange(server: UpstreamServer, asked: UpstreamQuery): Promise<Buffer | undefined> {
     const [high = 0, low = 0] = this.parts.random.bytes(2);
     try {
       const message = await this.parts.exchange(server, upstreamQuery((high << 8) | low, asked), asked.question.length);

@@ -22,7 +22,7 @@ import { Resolver } from './resolver.js';
 import { exchange } from './socket-exchange.js';
 import { ChosenServers, type UpstreamChoice } from './upstream-servers.js';
 
-export interface NodeDnsParts {
+export interface NodeDnsDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -46,7 +46,7 @@ export class NodeDns {
   readonly #firewall: OpenFirewall;
 
   private constructor(
-    private readonly parts: NodeDnsParts,
+    private readonly parts: NodeDnsDependencies,
     /** The nameserver address that pods get. */
     readonly address: string,
   ) {
@@ -54,7 +54,7 @@ export class NodeDns {
   }
 
   /** Rejects with advice for the user if no address can be bound. */
-  static async open(parts: NodeDnsParts): Promise<NodeDns> {
+  static async open(parts: NodeDnsDependencies): Promise<NodeDns> {
     const { dataFolder, address } = parts;
     const before = await loadDnsAddress(dataFolder); // Running pods have it in their resolv.conf.
     const routes = await machineRoutes();

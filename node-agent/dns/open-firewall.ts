@@ -4,7 +4,7 @@
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { runProgram } from '../network/machine-program.js';
+import { runExecutable } from '../network/executables.js';
 
 /** Rechecked periodically, because a firewall may be enabled or reloaded at any time. */
 const CHECK_MS = 60_000;
@@ -35,8 +35,8 @@ export class OpenFirewall {
   /** Never rejects: a machine without iptables has no iptables rules. */
   async start(): Promise<void> {
     try {
-      for (const rule of missingRules(await runProgram('iptables', ['-w', '-S', CHAIN]), this.address))
-        await runProgram('iptables', ['-w', '-I', CHAIN, ...rule.split(' ')]);
+      for (const rule of missingRules(await runExecutable('iptables', ['-w', '-S', CHAIN]), this.address))
+        await runExecutable('iptables', ['-w', '-I', CHAIN, ...rule.split(' ')]);
     } catch (error) {
       this.logger.debug({ error: (error as Error).message }, 'failed to check the firewall rules for DNS');
     }
@@ -53,5 +53,5 @@ export class OpenFirewall {
 /** Idempotent. */
 export async function closeFirewall(address: string): Promise<void> {
   for (const rule of rulesFor(address))
-    await runProgram('iptables', ['-w', '-D', CHAIN, ...rule.split(' ')]).catch(() => undefined);
+    await runExecutable('iptables', ['-w', '-D', CHAIN, ...rule.split(' ')]).catch(() => undefined);
 }

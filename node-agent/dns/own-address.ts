@@ -2,13 +2,13 @@
  * Adds and removes node-local IP addresses. They are on `lo`, so every pod reaches them on its own node without any
  * rule.
  */
-import { runProgram } from '../network/machine-program.js';
+import { runExecutable } from '../network/executables.js';
 
 /** The messages of older and newer kernels. */
 const alreadyThere = /File exists|already assigned/;
 
 const ip = (verb: 'add' | 'delete', address: string) =>
-  runProgram('ip', ['address', verb, `${address}/32`, 'dev', 'lo', 'scope', 'host']);
+  runExecutable('ip', ['address', verb, `${address}/32`, 'dev', 'lo', 'scope', 'host']);
 
 /** Returns false if the machine already has the address. Rejects without permission or without iproute2. */
 export async function addOwnAddress(address: string): Promise<boolean> {

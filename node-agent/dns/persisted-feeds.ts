@@ -7,7 +7,7 @@ import path from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { dnsLimits } from './dns-limits.js';
 import type { FeedItems, RecordFeeds } from './feed-records.js';
@@ -115,6 +115,6 @@ async function load(file: string): Promise<Saved | undefined> {
 }
 
 async function write(file: string, text: string): Promise<void> {
-  makeFolder(path.dirname(file), 0o700);
+  ensureDirectory(path.dirname(file), 0o700);
   await writeFileAtomic(file, text, 0o600);
 }

@@ -18,7 +18,7 @@ import type { DnsAnswer, DnsRecord } from './records.js';
 import { codeOnly, fitted, udpLimit } from './reply.js';
 import { questionOf } from './upstream-query.js';
 
-export interface ResolverParts {
+export interface ResolverDependencies {
   readonly zone: Zone;
   readonly records: ClusterRecords;
   readonly forwarder: Pick<Forwarder, 'ask'>;
@@ -32,7 +32,7 @@ export interface ResolverParts {
 export class Resolver {
   #waiting = 0;
 
-  constructor(private readonly parts: ResolverParts) {}
+  constructor(private readonly parts: ResolverDependencies) {}
 
   /** Returns undefined if the message must be ignored. Malformed input never causes a rejection. */
   async reply(message: Buffer, overTcp: boolean): Promise<Buffer | undefined> {

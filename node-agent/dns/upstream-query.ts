@@ -2,7 +2,7 @@
 import { flagBits, HEADER_BYTES, INTERNET, recordTypes } from './message-format.js';
 import { UDP_BYTES_MAX } from './reply.js';
 
-export interface AskedUpstream {
+export interface UpstreamQuery {
   /** The question section, including type and class. */
   readonly question: Buffer;
   readonly checkingDisabled: boolean;
@@ -14,7 +14,7 @@ export function questionOf(name: string, type: number): Buffer {
   return Buffer.concat([...labels, Buffer.from([0, type >> 8, type & 0xff, 0, INTERNET])]);
 }
 
-export function upstreamQuery(id: number, { question, checkingDisabled, wantsSignatures }: AskedUpstream): Buffer {
+export function upstreamQuery(id: number, { question, checkingDisabled, wantsSignatures }: UpstreamQuery): Buffer {
   const at = HEADER_BYTES + question.length;
   const message = Buffer.alloc(at + 11);
   const flags = flagBits.recursionDesired | (checkingDisabled ? flagBits.checkingDisabled : 0);

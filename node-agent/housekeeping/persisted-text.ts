@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 
 export interface PersistedText {
   isThere(): boolean;
@@ -25,7 +25,7 @@ export class FileText implements PersistedText {
   }
 
   async write(text: string): Promise<void> {
-    makeFolder(dirname(this.file), 0o700);
+    ensureDirectory(dirname(this.file), 0o700);
     await writeFileAtomic(this.file, text, 0o600);
   }
 }

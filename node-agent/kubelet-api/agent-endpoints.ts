@@ -22,7 +22,7 @@ import { usageSample } from './usage-sample.js';
 import type { UsageReader } from '../cgroups/usage.js';
 import { VolumeUsage } from './volume-usage.js';
 
-export interface EndpointParts {
+export interface EndpointDependencies {
   readonly nodeName: string;
   readonly clock: Clock;
   readonly usage: UsageReader;
@@ -43,7 +43,7 @@ export class AgentEndpoints {
   readonly #sampler: NodeSampler;
   readonly #volumes: VolumeUsage;
 
-  constructor(private readonly parts: EndpointParts) {
+  constructor(private readonly parts: EndpointDependencies) {
     this.#sampler = new NodeSampler(parts.usage, parts.clock);
     this.#volumes = new VolumeUsage(parts.usage, parts.clock);
   }
@@ -94,7 +94,7 @@ export class AgentEndpoints {
       case '/network':
         return this.#network(searchParams, response);
       case '/edge':
-        return sendTold(response, await this.parts.tells?.edge?.());
+        return sendStatus(response, await this.parts.tells?.edge?.());
       case '/edge/requests':
         return this.#edgeRequests(searchParams, response);
       default:
@@ -104,7 +104,7 @@ export class AgentEndpoints {
 
   async #network(query: URLSearchParams, response: ServerResponse): Promise<boolean> {
     const [namespace, service] = ['namespace', 'service'].map((name) => query.get(name) || undefined);
-    return sendTold(response, await this.parts.tells?.network?.({ namespace, service }));
+    return sendStatus(response, await this.parts.tells?.network?.({ namespace, service }));
   }
 
   async #edgeRequests(query: URLSearchParams, response: ServerResponse): Promise<boolean> {
@@ -186,7 +186,7 @@ async function sendMetrics(response: ServerResponse, parts: Iterable<string>): P
   return true;
 }
 
-const sendTold = (response: ServerResponse, told: object | undefined): boolean =>
+const sendStatus = (response: ServerResponse, told: object | undefined): boolean =>
   told !== undefined && sendJson(response, told);
 
 const sendJson = (response: ServerResponse, value: object): true =>

@@ -8,7 +8,7 @@ import { qosOf } from '../pod/oom-score.js';
 import { runtimeLabels } from '../pod/runtime-labels.js';
 import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import type { ContainerState } from '../containers/container-runtime.js';
-import { containerFolder, podFolder } from '../cgroups/cgroup-paths.js';
+import { containerCgroupPath, podCgroupPath } from '../cgroups/cgroup-paths.js';
 import { computeFamilies } from './compute-families.js';
 import type { Measured, MeasuredFamily } from './measured-family.js';
 import type { MachineFacts, NodeSample, PodSample } from './node-sample.js';
@@ -70,16 +70,16 @@ const cgroupOf = (pod: Pod, { cgroupDriver }: MachineFacts): string =>
 function containerLabels(pod: Pod, machine: MachineFacts, { id, name, ...state }: ContainerState): Labels {
   // Prefer the image name from the pod spec to an image id.
   const image = state.labels[runtimeLabels.image] || state.image;
-  return { container: name, id: containerFolder(cgroupOf(pod, machine), id), image, name: id };
+  return { container: name, id: containerCgroupPath(cgroupOf(pod, machine), id), image, name: id };
 }
 
 /** Returns one row for the pod (with an empty container name), one for its sandbox and one per container. */
 function rowsOf({ pod, sandboxId, ...sample }: PodSample, { timeMs, machine }: NodeSample): Row[] {
   const cgroup = cgroupOf(pod, machine);
   const { usage, startedAtMs, network } = sample;
-  const sandbox = { id: containerFolder(cgroup, sandboxId), image: SANDBOX_IMAGE, name: sandboxId };
+  const sandbox = { id: containerCgroupPath(cgroup, sandboxId), image: SANDBOX_IMAGE, name: sandboxId };
   return [
-    rowOf(pod, { id: podFolder(cgroup) }, { usage, startedAtMs, timeMs }),
+    rowOf(pod, { id: podCgroupPath(cgroup) }, { usage, startedAtMs, timeMs }),
     rowOf(pod, sandbox, { network, timeMs }),
     ...sample.containers.map(({ state, spec, ...own }) => {
       const resources = resourcesOf(pod, spec, machine.memoryBytes);

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import type { BusStream } from '../../bus/stream.js';
 import type { HostAccess } from '../node/node-streams.js';
 import { forward } from '../containers/docker/port-forward.js';
-import type { AskEngine } from '../cgroups/engine-usage.js';
+import type { QueryEngine } from '../cgroups/engine-usage.js';
 import type { UsageReader } from '../cgroups/usage.js';
 
 const CONNECT_MS = 5_000;
@@ -13,7 +13,7 @@ export class LinuxHost implements HostAccess {
     /** The machine's IP address. Ports that listen only on the loopback must stay private to the machine. */
     private readonly address: string,
     private readonly dataFolder: string,
-    private readonly engine: AskEngine,
+    private readonly engine: QueryEngine,
     readonly tells: HostAccess['tells'],
     readonly joinApi?: HostAccess['joinApi'],
   ) {}

@@ -2,7 +2,7 @@
  * Adds iptables rules that accept forwarded pod traffic. Docker and firewalls drop forwarded packets by default, and a
  * packet must be accepted by every table, so Troupe's own nftables rules are not enough.
  */
-import { programPath, runProgram } from './machine-program.js';
+import { findExecutable, runExecutable } from './executables.js';
 
 /** Docker evaluates DOCKER-USER first and never modifies it. */
 const CHAINS = ['DOCKER-USER', 'FORWARD'];
@@ -20,21 +20,22 @@ const rulesOf = (pods: string): Rules => ['-s', '-d'].map((side) => [side, pods,
 const rulesOfInterface = (device: string): Rules => ['-i', '-o'].map((side) => [side, device, '-j', 'ACCEPT']);
 
 /** Idempotent. Does nothing if iptables is not installed, since no iptables rule can then drop packets. */
-export const letPodsPass = (pods: string, program: Tables = 'iptables'): Promise<void> => add(program, rulesOf(pods));
-export const letPodsPassNoMore = (pods: string, program: Tables = 'iptables'): Promise<void> =>
+export const addForwardRules = (pods: string, program: Tables = 'iptables'): Promise<void> =>
+  add(program, rulesOf(pods));
+export const removeForwardRules = (pods: string, program: Tables = 'iptables'): Promise<void> =>
   remove(program, rulesOf(pods));
 
 /** Idempotent. */
-export async function letInterfacePass(device: string): Promise<void> {
+export async function addInterfaceForwardRules(device: string): Promise<void> {
   for (const program of ['iptables', 'ip6tables'] as const) await add(program, rulesOfInterface(device));
 }
 
-export async function letInterfacePassNoMore(device: string): Promise<void> {
+export async function removeInterfaceForwardRules(device: string): Promise<void> {
   for (const program of ['iptables', 'ip6tables'] as const) await remove(program, rulesOfInterface(device));
 }
 
 async function add(program: Tables, rules: Rules): Promise<void> {
-  if (!programPath(program)) return;
+  if (!findExecutable(program)) return;
   await Promise.all(
     rules.map(async (rule) => {
       for (const chain of CHAINS) if (await change(program, '-C', chain, rule)) return;
@@ -44,13 +45,13 @@ async function add(program: Tables, rules: Rules): Promise<void> {
 }
 
 async function remove(program: Tables, rules: Rules): Promise<void> {
-  if (!programPath(program)) return;
+  if (!findExecutable(program)) return;
   for (const rule of rules) for (const chain of CHAINS) await change(program, '-D', chain, rule);
 }
 
 /** `-w` waits for the lock, because other processes may be changing rules. */
 const change = (program: Tables, verb: string, chain: string, rule: readonly string[]): Promise<boolean> =>
-  runProgram(program, ['-w', verb, chain, ...rule]).then(
+  runExecutable(program, ['-w', verb, chain, ...rule]).then(
     () => true,
     () => false,
   );

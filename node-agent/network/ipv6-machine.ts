@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { letPodsPass } from './forwarding.js';
-import { runProgram } from './machine-program.js';
-import type { PodsPlace } from './services/rule-table.js';
+import { addForwardRules } from './forwarding.js';
+import { runExecutable } from './executables.js';
+import type { PodNetworkConfig } from './services/rule-table.js';
 
 const SETTINGS = '/proc/sys/net/ipv6/conf';
 
@@ -18,7 +18,7 @@ export function hasIpv6(): boolean {
 }
 
 /** Idempotent. Throws if the machine has no IPv6. */
-export async function prepareIpv6({ pods, services, gateway }: PodsPlace): Promise<void> {
+export async function prepareIpv6({ pods, services, gateway }: PodNetworkConfig): Promise<void> {
   if (!hasIpv6()) throw new Error('this machine has no IPv6, and the Services of the cluster have');
   await passOn();
   // A local route delivers Service traffic that no rule matches to the machine itself, which rejects it. With a plain
@@ -27,8 +27,8 @@ export async function prepareIpv6({ pods, services, gateway }: PodsPlace): Promi
     `addr replace ${gateway}/128 dev lo nodad`,
     `route replace local ${services} dev lo src ${gateway}`,
   ];
-  await runProgram('ip', ['-6', '-batch', '-'], `${commands.join('\n')}\n`);
-  await letPodsPass(pods, 'ip6tables');
+  await runExecutable('ip', ['-6', '-batch', '-'], `${commands.join('\n')}\n`);
+  await addForwardRules(pods, 'ip6tables');
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Removes one cluster's pod network configuration from the machine. Pod interfaces disappear with their pods. */
 import { existsSync } from 'node:fs';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
-import { programPath, runProgram } from './machine-program.js';
+import { findExecutable, runExecutable } from './executables.js';
 import { type RangesOfPods, rangesOfPods, removeRange, removeTunnels } from './machines/paths-removal.js';
 import { policyTableOf, portTableOf, tableOf } from './node-network.js';
 import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
@@ -14,26 +14,26 @@ export interface UsedRanges extends RangesOfPods {
 /** Idempotent. */
 export async function removeNetwork(clusterId: string, used: UsedRanges): Promise<void> {
   const { pods, services, services6 } = used;
-  if (!parseIpRange(pods) || !programPath('nft') || !programPath('ip')) return;
+  if (!parseIpRange(pods) || !findExecutable('nft') || !findExecutable('ip')) return;
   const [ignored, table] = [() => undefined, tableOf(clusterId)];
   if (existsSync(SERVERS_FILE)) await (await import('./services/ipvs/open-ipvs.js')).leaveIpvs(table);
   for (const name of [table, policyTableOf(clusterId), portTableOf(clusterId)])
-    await runProgram('nft', ['delete', 'table', 'inet', name]).catch(ignored);
+    await runExecutable('nft', ['delete', 'table', 'inet', name]).catch(ignored);
   for (const range of rangesOfPods(clusterId, used)) await removeRange(clusterId, range);
   await removeTunnels(clusterId);
   // Another cluster on this machine may use the same Service routes.
-  const tables = await runProgram('nft', ['list', 'tables']).catch(() => '');
+  const tables = await runExecutable('nft', ['list', 'tables']).catch(() => '');
   const others = await Promise.all(
     [...tables.matchAll(/^table inet (troupe-\S+)/gm)].map(([, name]) => rangesIn(name!)),
   );
   const isNeeded = (range: string) => others.some((words) => words.includes(range));
-  if (!isNeeded(services)) await runProgram('ip', ['route', 'del', services, 'dev', 'lo']).catch(ignored);
+  if (!isNeeded(services)) await runExecutable('ip', ['route', 'del', services, 'dev', 'lo']).catch(ignored);
   if (services6 !== undefined && !isNeeded(services6))
-    await runProgram('ip', ['-6', 'route', 'del', 'local', services6, 'dev', 'lo']).catch(ignored);
+    await runExecutable('ip', ['-6', 'route', 'del', 'local', services6, 'dev', 'lo']).catch(ignored);
 }
 
 /** Returns the tokens in a table's Service range sets. Policy and hostPort tables have no such sets. */
 async function rangesIn(table: string): Promise<readonly string[]> {
-  const listed = (set: string) => runProgram('nft', ['list', 'set', 'inet', table, set]).catch(() => '');
+  const listed = (set: string) => runExecutable('nft', ['list', 'set', 'inet', table, set]).catch(() => '');
   return (await Promise.all(['services4', 'services6'].map(listed))).join(' ').split(/\s+/);
 }

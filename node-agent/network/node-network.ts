@@ -11,16 +11,16 @@ import type { NodeNetworkContext } from '../../networking/services/frontends.js'
 import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import { PairedAddresses } from '../../networking/services/paired-addresses.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
-import { letPodsPass } from './forwarding.js';
+import { addForwardRules } from './forwarding.js';
 import { markOf } from './machines/paths-removal.js';
-import { hasTable, programPath, runProgram } from './machine-program.js';
+import { hasTable, findExecutable, runExecutable } from './executables.js';
 import { type MachineRoute, machineRoutes, networkInTheWay } from './machine-routes.js';
-import { announceWhenAsked } from './balancers/announce-when-asked.js';
+import { announceOnDemand } from './balancers/announce-on-demand.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks } from './pod-links.js';
 import { choosePodRange, gatewayOf, POD_POOLS } from './pod-range.js';
 import { NftServiceRules } from './services/nft-service-rules.js';
-import type { PodsPlace, TablePlace } from './services/rule-table.js';
+import type { PodNetworkConfig, RuleTableConfig } from './services/rule-table.js';
 import type { ServiceDriver } from './services/service-driver.js';
 import type { ServiceRules } from './services/service-rules.js';
 import { HealthChecks } from './services/health-checks.js';
@@ -28,7 +28,7 @@ import { listeningPorts } from './services/listening-ports.js';
 import { MachinePorts } from './services/machine-ports.js';
 import { ServiceFollower } from './services/service-follower.js';
 import { StaleFlows } from './services/stale-flows.js';
-import { toldNetwork } from './told-network.js';
+import { getNetworkStatus } from './network-status.js';
 import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
 
 export interface NodeNetworkOptions {
@@ -126,7 +126,7 @@ export class NodeNetwork {
       checks,
       flows: new StaleFlows(options.clock, options.logger),
     });
-    announceWhenAsked({ ...options, feeds, place });
+    announceOnDemand({ ...options, feeds, place });
     this.links.onBridged = (addresses) => this.#follower?.setBridged(addresses);
   }
 
@@ -135,7 +135,7 @@ export class NodeNetwork {
     const follower = this.#follower;
     return (
       follower &&
-      toldNetwork(question, {
+      getNetworkStatus(question, {
         ...this.options,
         ...this.#place!,
         ...follower.told,
@@ -171,7 +171,7 @@ export class NodeNetwork {
   }
 }
 
-const pairedPlace = (four: PodsPlace, paired: PairedAddresses, services: string): PodsPlace => ({
+const pairedPlace = (four: PodNetworkConfig, paired: PairedAddresses, services: string): PodNetworkConfig => ({
   pods: paired.ofRange(four.pods),
   podAddresses: four.podAddresses.map((address) => paired.of(address)),
   services,
@@ -179,7 +179,7 @@ const pairedPlace = (four: PodsPlace, paired: PairedAddresses, services: string)
 });
 
 /** Throws NoNetworkError if the kernel does not support the driver. */
-async function serviceRules(place: TablePlace, { clock, logger }: NodeNetworkOptions): Promise<ServiceRules> {
+async function serviceRules(place: RuleTableConfig, { clock, logger }: NodeNetworkOptions): Promise<ServiceRules> {
   const nftables = new NftServiceRules(place, clock, logger);
   if (place.driver === 'nftables' && !existsSync(SERVERS_FILE)) return nftables;
   const { openIpvs, leaveIpvs } = await import('./services/ipvs/open-ipvs.js');
@@ -196,7 +196,7 @@ async function serviceRules(place: TablePlace, { clock, logger }: NodeNetworkOpt
  * NoNetworkError.
  */
 export async function assertMachineFits(services: string): Promise<readonly MachineRoute[]> {
-  const missing = PROGRAMS.filter((name) => programPath(name) === undefined);
+  const missing = PROGRAMS.filter((name) => findExecutable(name) === undefined);
   if (missing.length > 0) throw new NoNetworkError(`${missing.join(' and ')} missing (Debian: nftables, iproute2)`);
   const routes = await machineRoutes();
   const other = networkInTheWay(parseIpRange(services)!, routes);
@@ -222,11 +222,15 @@ function podRange({ clusterId, pods, services }: NodeNetworkOptions, routes: rea
  * The route to `lo` lets local processes open connections to Services, and keeps traffic that no rule matches from
  * leaving the machine.
  */
-async function prepare({ gateway, pods, services }: Pick<TablePlace, 'gateway' | 'pods' | 'services'>): Promise<void> {
+async function prepare({
+  gateway,
+  pods,
+  services,
+}: Pick<RuleTableConfig, 'gateway' | 'pods' | 'services'>): Promise<void> {
   if ((await readFile(FORWARDING, 'utf8')).trim() !== '1') await writeFile(FORWARDING, '1');
   const commands = [`addr replace ${gateway}/32 dev lo`, `route replace ${services} dev lo`];
-  await runProgram('ip', ['-batch', '-'], `${commands.join('\n')}\n`);
-  await letPodsPass(pods);
+  await runExecutable('ip', ['-batch', '-'], `${commands.join('\n')}\n`);
+  await addForwardRules(pods);
 }
 
 const addressesIn = (range: IpRange): string[] =>

@@ -8,7 +8,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { ipRangeText } from '../../schemas/go/ip-address.js';
 import type { PairedAddresses } from '../../networking/services/paired-addresses.js';
 import type { PodInterfaces } from '../containers/pod-interfaces.js';
-import { programPath, runProgram } from './machine-program.js';
+import { findExecutable, runExecutable } from './executables.js';
 import { acceptedBy, NewClients } from './new-clients.js';
 import type { PodAddresses } from './pod-addresses.js';
 import { SandboxProcesses } from './sandbox-processes.js';
@@ -144,10 +144,10 @@ export class PodLinks implements PodInterfaces {
     ];
     const machineSide = [`link set ${name} up`, `route replace ${address}/32 dev ${name} src ${gateway}`];
     const six = this.#ipv6Lines(address, name);
-    await runProgram('nsenter', [...inside, '-batch', '-'], linesOf([...podSide, ...six.podSide]));
+    await runExecutable('nsenter', [...inside, '-batch', '-'], linesOf([...podSide, ...six.podSide]));
     // Drop packets with a spoofed source address.
     await writeFile(`/proc/sys/net/ipv4/conf/${name}/rp_filter`, '1');
-    await runProgram('ip', ['-batch', '-'], linesOf([...six.machineSide, ...machineSide]));
+    await runExecutable('ip', ['-batch', '-'], linesOf([...six.machineSide, ...machineSide]));
   }
 
   /** Uses a static neighbor entry and no duplicate address detection, which would otherwise take a second. */
@@ -173,7 +173,7 @@ export class PodLinks implements PodInterfaces {
     if (this.options.addresses.indexOf(address) === undefined || !(await this.#processes.isHere(pid))) return;
     if (await this.#isJoined(address)) return;
     // Remove any half-configured veth pair. Deleting one side deletes both.
-    await runProgram('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
+    await runExecutable('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
     await this.#join(pid, address);
   }
 
@@ -197,4 +197,4 @@ export class PodLinks implements PodInterfaces {
 const linesOf = (commands: readonly string[]): string => `${commands.join('\n')}\n`;
 
 /** Returns nsenter arguments that run `ip` in a process's network namespace. nsenter itself would search only PATH. */
-const ipInside = (pid: number): readonly string[] => [`--net=/proc/${pid}/ns/net`, programPath('ip') ?? 'ip'];
+const ipInside = (pid: number): readonly string[] => [`--net=/proc/${pid}/ns/net`, findExecutable('ip') ?? 'ip'];

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 
 export interface AgentState {
@@ -58,7 +58,7 @@ export class FileAgentState implements AgentState {
   }
 
   async #write(desired: DesiredPods): Promise<void> {
-    makeFolder(dirname(this.path), 0o700);
+    ensureDirectory(dirname(this.path), 0o700);
     await writeFileAtomic(this.path, JSON.stringify(desired), 0o600);
   }
 }

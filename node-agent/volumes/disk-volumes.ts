@@ -12,10 +12,10 @@ import type { NodePlugins } from './csi/node-plugins.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { NodeAllocatable } from './downward-api.js';
 import { DriverVolumes, isOfDriver } from './driver-volumes.js';
-import { ImageFolders } from './image-folders.js';
+import { ImageDirectories } from './image-directories.js';
 import { machineDns, machineHosts } from './machine-names.js';
 import { nfsTask } from './nfs.js';
-import { PodFolders } from './pod-folders.js';
+import { PodDirectories } from './pod-directories.js';
 import { type PodVolumes, VolumeError, type VolumeImage, type VolumeSources } from './pod-volumes.js';
 import type { PublishedVolumes } from './published-volumes.js';
 import { ScratchVolumes } from './scratch-volumes.js';
@@ -23,7 +23,7 @@ import { StoredVolumes } from './stored-volumes.js';
 import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
-import { claimedVolumes, imageVolumes, VolumeFolders } from './volume-folders.js';
+import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
 import { WrittenVolumes } from './written-volumes.js';
 
 export interface DiskVolumesOptions {
@@ -49,26 +49,26 @@ const messageOf = (error: unknown) => (error as Error).message;
 export class DiskVolumes implements PodVolumes {
   private readonly root: string;
   private readonly asRoot: RootWork;
-  private readonly pods: PodFolders;
+  private readonly pods: PodDirectories;
   private readonly scratch: ScratchVolumes;
   private readonly written: WrittenVolumes;
-  private readonly folders: VolumeFolders;
+  private readonly folders: VolumeDirectories;
   private readonly drivers: DriverVolumes;
   private readonly stored: StoredVolumes;
-  private readonly images: ImageFolders;
+  private readonly images: ImageDirectories;
 
   constructor(private readonly options: DiskVolumesOptions) {
     this.root = resolve(options.root);
     this.asRoot = options.asRoot;
     const { asRoot, root } = this;
     const { allocatable, clock } = options;
-    this.pods = new PodFolders(root);
+    this.pods = new PodDirectories(root);
     this.scratch = new ScratchVolumes(this.pods, allocatable, asRoot);
     this.written = new WrittenVolumes({ folders: this.pods, clock, allocatable, asRoot, isRoot: !options.isRootless });
-    this.folders = new VolumeFolders(join(dirname(this.root), claimedVolumes), this.asRoot);
+    this.folders = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.folders, this.drivers, this.asRoot, clock);
-    this.images = new ImageFolders(join(dirname(this.root), imageVolumes), this.root, this.asRoot);
+    this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);
   }
 
   async prepare(pod: Pod, sources: VolumeSources): Promise<ReadonlyMap<string, string>> {

@@ -1,7 +1,7 @@
 /** Checks and creates the paths of hostPath volumes. */
 import { chmod, open, stat } from 'node:fs/promises';
 import type { Stats } from 'node:fs';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { Volume } from '../../schemas/meta/object.js';
 import { VolumeError } from './pod-volumes.js';
 
@@ -19,7 +19,7 @@ const CHECKS: Readonly<Record<string, { is: (present: Stats) => boolean; noun: s
 
 async function makeDirectory(path: string): Promise<void> {
   try {
-    makeFolder(path);
+    ensureDirectory(path);
   } catch (error) {
     throw new VolumeError(`hostPath type check failed: ${(error as Error).message}`);
   }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Logger } from '../../runtime/process/logger.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
-import { joinKubeletFolder } from './csi/kubelet-directory.js';
+import { joinKubeletDirectory } from './csi/kubelet-directory.js';
 import { createPodDirectory, publishVolume, removePodDirectory } from './csi/kubelet-pod-directories.js';
 import { KeyedMutex } from '../keyed-mutex.js';
 import { isOfDriver } from './driver-volumes.js';
@@ -52,7 +52,7 @@ export class PublishedVolumes {
     if (this.#isEnabled || !readsPodVolumes(pod, this.options.root)) return void (await this.publish(uid));
     const { root, dataFolder, logger } = this.options;
     try {
-      await joinKubeletFolder(root, dataFolder);
+      await joinKubeletDirectory(root, dataFolder);
     } catch (error) {
       return logger.warn({ error: (error as Error).message }, "cannot show pods' volumes to backup agents");
     }

@@ -8,12 +8,12 @@ import { valueOf } from '../../schemas/meta/quantity.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { NodeAllocatable } from './downward-api.js';
 import { writersOf } from './fs-group.js';
-import { type PodFolders, VOLUME_MODE } from './pod-folders.js';
+import { type PodDirectories, VOLUME_MODE } from './pod-directories.js';
 import { VolumeError } from './pod-volumes.js';
 
 export class ScratchVolumes {
   constructor(
-    private readonly folders: PodFolders,
+    private readonly folders: PodDirectories,
     private readonly allocatable: () => NodeAllocatable,
     private readonly asRoot: RootWork,
   ) {}

@@ -5,7 +5,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 const SLOW_MS = 30_000;
 
 /** Calls `tell` once if `work` is slow. Settles with `work`. */
-export async function toldIfSlow(work: Promise<void>, clock: Pick<Clock, 'after'>, tell: () => void): Promise<void> {
+export async function reportIfSlow(work: Promise<void>, clock: Pick<Clock, 'after'>, tell: () => void): Promise<void> {
   const timer = clock.after(SLOW_MS, tell);
   try {
     await work;

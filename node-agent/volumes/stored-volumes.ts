@@ -11,8 +11,8 @@ import { writersOf } from './fs-group.js';
 import { isMounted } from './mounts.js';
 import { nfsTask } from './nfs.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
-import { toldIfSlow } from './slow-ownership.js';
-import type { VolumeFolders } from './volume-folders.js';
+import { reportIfSlow } from './slow-ownership.js';
+import type { VolumeDirectories } from './volume-directories.js';
 
 /** The fields of a PersistentVolume's spec that are not volume sources. */
 const COMMON: readonly string[] = [
@@ -29,7 +29,7 @@ const COMMON: readonly string[] = [
 
 export class StoredVolumes {
   constructor(
-    private readonly folders: VolumeFolders,
+    private readonly folders: VolumeDirectories,
     private readonly drivers: DriverVolumes,
     private readonly asRoot: RootWork,
     private readonly clock: Clock,
@@ -60,7 +60,7 @@ export class StoredVolumes {
     const group = writersOf(pod);
     // As in Kubernetes, fsGroup does not apply to hostPath volumes.
     if (group && claimed.spec.local && claimed.spec.volumeMode !== 'Block')
-      await toldIfSlow(this.asRoot({ kind: 'group', path, group }), this.clock, () =>
+      await reportIfSlow(this.asRoot({ kind: 'group', path, group }), this.clock, () =>
         sources.ownershipIsSlow(volume.name),
       );
     await mkdir(dirname(place), { recursive: true, mode: 0o755 });

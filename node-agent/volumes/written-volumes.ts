@@ -8,13 +8,13 @@ import type { RootWork } from '../root-work/root-tasks.js';
 import { hasData, type VolumeContent, writeAtomically } from './atomic-writer.js';
 import type { NodeAllocatable } from './downward-api.js';
 import { mountsBelow } from './mounts-below.js';
-import { type PodFolders, VOLUME_MODE } from './pod-folders.js';
+import { type PodDirectories, VOLUME_MODE } from './pod-directories.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
 import { TokenCache } from './token-cache.js';
 import { contentOf } from './volume-content.js';
 
 interface WrittenVolumesParts {
-  readonly folders: PodFolders;
+  readonly folders: PodDirectories;
   readonly clock: Clock;
   readonly allocatable: () => NodeAllocatable;
   readonly asRoot: RootWork;

@@ -10,10 +10,10 @@ import { flushDirectorySync } from './sync-directory.js';
  * Creates the directory and its missing ancestors durably. Returns false if it exists already. Throws a one-line error
  * that names the directory that cannot be created.
  */
-export function makeFolder(folder: string, mode = 0o777): boolean {
+export function ensureDirectory(folder: string, mode = 0o777): boolean {
   if (isDirectory(folder)) return false;
   const above = path.dirname(folder);
-  if (above !== folder) makeFolder(above, mode);
+  if (above !== folder) ensureDirectory(above, mode);
   try {
     mkdirSync(folder, { mode });
   } catch (error) {

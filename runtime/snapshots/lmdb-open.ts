@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statfsSync } f
 import { join } from 'node:path';
 import { open as openLmdb, type RootDatabaseOptionsWithPath } from 'lmdb';
 import type { Clock } from '../process/clock.js';
-import { makeFolder } from '../process/make-directory.js';
+import { ensureDirectory } from '../process/make-directory.js';
 import { flushAncestorsSync } from '../process/sync-directory.js';
 import { Claims } from './claims.js';
 import { checkDataFile } from './data-file-check.js';
@@ -79,7 +79,7 @@ export async function openFile(options: OpenOptions & { limits: StoreLimits }): 
 
 function prepareDirectory(directory: string): string {
   try {
-    makeFolder(directory, 0o700);
+    ensureDirectory(directory, 0o700);
   } catch (error) {
     throw new StoreUnusableError(`cannot use ${directory} as the data directory: ${(error as Error).message}`);
   }

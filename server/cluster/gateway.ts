@@ -6,7 +6,7 @@ import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
 import { type AuthorizationMode, createAuthorization } from '../auth/authorization.js';
-import { ChaosDoor } from '../process/chaos-door.js';
+import { ChaosServer } from '../process/chaos-server.js';
 import { checkChaos } from './chaos-permission.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import { parseServiceRangeFlag, loadServiceRange } from '../control-plane/service-ranges.js';
@@ -55,7 +55,7 @@ export async function startGateway(
   const identity = { role: 'gateway', name } as const;
   const nats = await openBus(options, identity, life);
   life.cleanups.push(() => nats.close());
-  const chaos = options.allowChaos ? new ChaosDoor(nats, identity, life) : undefined;
+  const chaos = options.allowChaos ? new ChaosServer(nats, identity, life) : undefined;
   const bus = chaos?.bus ?? nats;
   const store = await openStore(options, { incarnation: name, readOnly: true }, life);
   life.cleanups.push(() => store.close());

@@ -26,7 +26,7 @@ import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-p
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
-import { ChaosDoor } from '../process/chaos-door.js';
+import { ChaosServer } from '../process/chaos-server.js';
 import { takeReadinessNotifier } from '../process/readiness.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { createContainer } from '../wiring/wiring.js';
@@ -95,7 +95,7 @@ export async function startHostProcess(
   const identity = { role: 'host', name } as const;
   const nats = await openBus(options, identity, life);
   life.cleanups.push(() => nats.close());
-  const chaos = options.allowChaos ? new ChaosDoor(nats, identity, life) : undefined;
+  const chaos = options.allowChaos ? new ChaosServer(nats, identity, life) : undefined;
   const bus = chaos?.bus ?? nats;
   const incarnation = formatIncarnation(name, Buffer.from(life.random.bytes(8)).toString('hex'));
   const store = await openStore(options, { incarnation }, life);

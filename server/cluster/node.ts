@@ -10,7 +10,7 @@ import type { NodeRegistrationFlags } from '../flags/node-registration-flags.js'
 import { persistMachine } from '../node/persisted-machine.js';
 import { nodeNamesOf, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
-import { ChaosDoor } from '../process/chaos-door.js';
+import { ChaosServer } from '../process/chaos-server.js';
 import { ensureAgentId } from './agent-id.js';
 import { openBus } from './connections.js';
 import { DeferredBus } from '../../bus/deferred-bus.js';
@@ -49,7 +49,7 @@ export function runNode(options: NodeOptions): Promise<void> {
     const lazyBus = new DeferredBus();
     const connecting = openBus(options, identity, life).then((nats) => {
       life.cleanups.unshift(() => nats.close());
-      const chaos = options.allowChaos ? new ChaosDoor(nats, identity, life) : undefined;
+      const chaos = options.allowChaos ? new ChaosServer(nats, identity, life) : undefined;
       lazyBus.attach(chaos?.bus ?? nats);
       return chaos;
     });

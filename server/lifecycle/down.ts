@@ -77,9 +77,11 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
 async function cleanUpKubeletDirectory(dataFolder: string, purge: boolean | undefined): Promise<void> {
   if (process.geteuid?.() !== 0) return;
   const { removePodDirectories } = await import('../../node-agent/volumes/csi/kubelet-pod-directories.js');
-  const { kubeletFolder, releaseKubeletDirectory } = await import('../../node-agent/volumes/csi/kubelet-directory.js');
-  await removePodDirectories(kubeletFolder, dataFolder);
-  if (purge) await releaseKubeletDirectory(kubeletFolder, dataFolder);
+  const { kubeletDirectory, releaseKubeletDirectory } = await import(
+    '../../node-agent/volumes/csi/kubelet-directory.js'
+  );
+  await removePodDirectories(kubeletDirectory, dataFolder);
+  if (purge) await releaseKubeletDirectory(kubeletDirectory, dataFolder);
 }
 
 /** Asks for confirmation. Throws in a non-interactive session. */

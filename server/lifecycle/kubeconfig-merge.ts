@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap } from 'yaml';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { shellWord } from '../process/command-line.js';
 import { editLockedFile } from '../process/locked-file.js';
 import type { Progress } from '../process/progress.js';
@@ -42,7 +42,7 @@ export async function mergeKubeconfig(clusterFile: string, environment = process
   const source = parseDocument(readFileSync(clusterFile, 'utf8'), asWritten);
   const file = userFile(environment);
   let context = '';
-  makeFolder(path.dirname(file), 0o700);
+  ensureDirectory(path.dirname(file), 0o700);
   await editLockedFile(file, (text) => {
     const target = readConfig(text, file);
     context = add(source, target);

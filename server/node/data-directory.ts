@@ -6,8 +6,8 @@ import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { logsDirectory, pulledImagesFile } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
-import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-folders.js';
-import { makeFolder } from '../../runtime/process/make-directory.js';
+import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
+import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
@@ -37,7 +37,7 @@ export const isClusterFile = (name: string): boolean => clusterFiles.includes(na
  */
 export function createDataDirectory(directory: string): boolean {
   try {
-    if (makeFolder(directory, 0o700)) return true;
+    if (ensureDirectory(directory, 0o700)) return true;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isFile = code === 'EEXIST' || code === 'ENOTDIR';

@@ -5,8 +5,8 @@ import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
 import type { RootProcessOptions } from '../../node-agent/containers/docker-root-process.js';
-import type { NodePlugins, NodePluginsParts } from '../../node-agent/volumes/csi/node-plugins.js';
-import type { ApiDoor } from '../../node-agent/network/machines/api-door.js';
+import type { NodePlugins, NodePluginsDependencies } from '../../node-agent/volumes/csi/node-plugins.js';
+import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -194,7 +194,7 @@ export async function startDocker(
 /** CSI drivers run as root, so only an agent that runs as root can call them. */
 async function nodePlugins(
   { dataFolder, clock, logger }: MachineDependencies,
-  tell: NodePluginsParts['tell'],
+  tell: NodePluginsDependencies['tell'],
 ): Promise<NodePlugins> {
   const { bootId = '' } = machineIds();
   const { NodePlugins: Plugins } = await import('../../node-agent/volumes/csi/node-plugins.js');
@@ -202,23 +202,23 @@ async function nodePlugins(
 }
 
 async function publishedVolumes({ dataFolder, logger }: MachineDependencies): Promise<PublishedVolumes> {
-  const [{ PublishedVolumes: Volumes }, { kubeletFolder }] = await Promise.all([
+  const [{ PublishedVolumes: Volumes }, { kubeletDirectory }] = await Promise.all([
     import('../../node-agent/volumes/published-volumes.js'),
     import('../../node-agent/volumes/csi/kubelet-directory.js'),
   ]);
-  return new Volumes({ root: kubeletFolder, dataFolder: path.resolve(dataFolder), logger });
+  return new Volumes({ root: kubeletDirectory, dataFolder: path.resolve(dataFolder), logger });
 }
 
 /** Creates the tunnel through which pods reach the API on a machine that has no gateway. */
-async function createApiTunnel(random: Random, agent: () => NodeAgent): Promise<ApiDoor> {
-  const { ApiDoor: Door } = await import('../../node-agent/network/machines/api-door.js');
+async function createApiTunnel(random: Random, agent: () => NodeAgent): Promise<ApiTunnel> {
+  const { ApiTunnel: Door } = await import('../../node-agent/network/machines/api-tunnel.js');
   return new Door(random, (id) => agent().connectApi(id));
 }
 
 async function openApiEndpoint(
   gateway: string,
   { serviceRange, openPodsApi, logger }: MachineDependencies,
-  tunnel: ApiDoor | undefined,
+  tunnel: ApiTunnel | undefined,
 ): Promise<ApiRoute | undefined> {
   const port = await (openPodsApi?.(gateway) ??
     tunnel?.open(gateway).catch((error: Error) => {

@@ -5,7 +5,7 @@
 import { writeFile } from 'node:fs/promises';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
-import { runProgram } from '../../node-agent/network/machine-program.js';
+import { runExecutable } from '../../node-agent/network/executables.js';
 import { ClusterNetwork, type OwnRanges } from '../../node-agent/network/machines/cluster-network.js';
 import { linkEnd } from '../../node-agent/network/machines/peer-lines.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -43,9 +43,9 @@ let kept: OwnRanges | undefined;
 const found = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, one]) => one!);
 
 async function facts(): Promise<Omit<MachineFacts, 'said'>> {
-  const listed = await runProgram('ip', ['-o', 'addr', 'show', 'dev', 'lo']);
+  const listed = await runExecutable('ip', ['-o', 'addr', 'show', 'dev', 'lo']);
   const addresses = found(listed, /inet6? (\S+)\/\d+ /g).filter((one) => one !== '127.0.0.1' && one !== '::1');
-  const rules = await Promise.all(['iptables', 'ip6tables'].map((name) => runProgram(name, ['-S', 'FORWARD'])));
+  const rules = await Promise.all(['iptables', 'ip6tables'].map((name) => runExecutable(name, ['-S', 'FORWARD'])));
   return { addresses: addresses.sort(), passing: found(rules.join('\n'), /-s (\S+) -j ACCEPT/g) };
 }
 
@@ -73,14 +73,14 @@ async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promis
   const feeds = new FeedSubscriptions({ bus: new MemoryBus(), clock, random: new SystemRandom() }, () => {});
   await network.follow(feeds, 'a', async () => ({ node: 'a', addresses: [] }));
   tell(feeds, serviceRangeFeed, DEFAULT_SERVICE_CIDR, 'fd00:10:96::/112');
-  if (isInTheWay) await runProgram('ip', ['-batch', '-'], `${IN_THE_WAY.join('\n')}\n`);
+  if (isInTheWay) await runExecutable('ip', ['-batch', '-'], `${IN_THE_WAY.join('\n')}\n`);
   tell(feeds, podRangesFeed, 'a', item);
   if (isInTheWay) {
     await until(
       async () => said,
       ({ length }) => length > 0,
     );
-    await runProgram('ip', ['link', 'del', 'near']);
+    await runExecutable('ip', ['link', 'del', 'near']);
     await clock.advance(RETRY_MS);
   }
   const ranges = [item.range, isIpv6Off ? undefined : item.range6].flatMap((text) => text ?? []);
@@ -91,6 +91,6 @@ async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promis
   process.stdout.write(`${JSON.stringify({ ...(await facts()), said: said.splice(0) })}\n`);
 }
 
-await runProgram('ip', ['link', 'set', 'lo', 'up']);
+await runExecutable('ip', ['link', 'set', 'lo', 'up']);
 for (const given of JSON.parse(process.argv[2]!) as GivenRange[]) await startWith(given);
 process.exit();

@@ -5,21 +5,21 @@
 import { networkInterfaces } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
-import { runProgram } from '../../node-agent/network/machine-program.js';
+import { runExecutable } from '../../node-agent/network/executables.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 
 const shared = { address: '10.250.9.9', interface: 'here' };
 const clock = new SystemClock();
 const isThere = () => networkInterfaces()['here']?.some(({ address }) => address === shared.address) === true;
-const macs = async () => runProgram('ip', ['neighbour', 'show', shared.address, 'dev', 'there']);
+const macs = async () => runExecutable('ip', ['neighbour', 'show', shared.address, 'dev', 'there']);
 
-await runProgram('ip', ['-batch', '-'], 'link add here type veth peer there\nlink set here up\nlink set there up\n');
+await runExecutable('ip', ['-batch', '-'], 'link add here type veth peer there\nlink set here up\nlink set there up\n');
 // Simulates a neighbor that cached the address for another machine. It shares this kernel, which would otherwise drop
 // announcements of a local address as spoofed.
-await runProgram('sh', ['-c', 'echo 1 > /proc/sys/net/ipv4/conf/there/accept_local']);
-await runProgram('ip', `neighbour add ${shared.address} lladdr 02:00:00:00:00:01 dev there nud stale`.split(' '));
-while (!/state UP/.test(await runProgram('ip', ['link', 'show', 'here']))) await pause(50);
+await runExecutable('sh', ['-c', 'echo 1 > /proc/sys/net/ipv4/conf/there/accept_local']);
+await runExecutable('ip', `neighbour add ${shared.address} lladdr 02:00:00:00:00:01 dev there nud stale`.split(' '));
+while (!/state UP/.test(await runExecutable('ip', ['link', 'show', 'here']))) await pause(50);
 const leased = new LeasedAddresses({ clock, logger: silentLogger });
 const holds = async (ms: number) => [await leased.hold(shared, clock.monotonic() + ms), isThere()];
 

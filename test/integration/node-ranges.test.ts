@@ -3,12 +3,12 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { programPath } from '../../node-agent/network/machine-program.js';
+import { findExecutable } from '../../node-agent/network/executables.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import type { GivenRange, MachineFacts } from '../harness/given-ranges.js';
 import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 
-const why = whyNoKernel() ?? (programPath('iptables') ? undefined : 'no iptables');
+const why = whyNoKernel() ?? (findExecutable('iptables') ? undefined : 'no iptables');
 const withKernel = why ? test.skip : test;
 const script = fileURLToPath(new URL('../harness/given-ranges.js', import.meta.url));
 

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
 import Docker from 'dockerode';
 import { labels } from '../../node-agent/containers/docker/identity.js';
-import { programPath } from '../../node-agent/network/machine-program.js';
+import { findExecutable } from '../../node-agent/network/executables.js';
 import { policyTableOf, tableOf } from '../../node-agent/network/node-network.js';
 import { aPod } from '../harness/a-workload.js';
 import { ClusterProcesses, type RoleProcess } from '../harness/cluster-processes.js';
@@ -73,7 +73,7 @@ async function loseContainersAndRules(): Promise<void> {
   await node.stop('SIGKILL');
   await Promise.all((await containers()).map(({ Id }) => docker.getContainer(Id).remove({ force: true })));
   for (const table of [tableOf(clusterId), policyTableOf(clusterId)])
-    execFileSync(programPath('nft')!, [`add table inet ${table}; delete table inet ${table}`]);
+    execFileSync(findExecutable('nft')!, [`add table inet ${table}; delete table inet ${table}`]);
 }
 
 if (!why) {

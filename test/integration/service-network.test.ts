@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { runProgram } from '../../node-agent/network/machine-program.js';
+import { runExecutable } from '../../node-agent/network/executables.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { askApiFromPod } from '../harness/ask-api-from-pod.js';
 import { deadlineFor } from '../harness/deadlines.js';
@@ -119,7 +119,7 @@ check('rules that others have cleared are there again with the next change', asy
   const address = await addressOf(k, 'web');
   t.deepEqual(await answersTo(k, 'web', address, 1), ['web']);
   const clusterId = readFileSync(path.join(troupe.dataFolder, 'cluster-id'), 'utf8').trim();
-  await runProgram('nft', ['delete', 'table', 'inet', `troupe-${clusterId}`]);
+  await runExecutable('nft', ['delete', 'table', 'inet', `troupe-${clusterId}`]);
   await k.apply(aService('other'));
   t.deepEqual(await answersTo(k, 'web', address, 1), ['web']);
 });

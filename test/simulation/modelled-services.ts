@@ -1,5 +1,5 @@
 /** The rules of a simulated machine, as a table that outlives its agent, and whether each address in it leads where Kubernetes says. */
-import type { MachinePortsParts } from '../../node-agent/network/services/machine-ports.js';
+import type { MachinePortsDependencies } from '../../node-agent/network/services/machine-ports.js';
 import type { ServiceRules } from '../../node-agent/network/services/service-rules.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { frontendName } from '../../networking/services/frontend-claims.js';
@@ -32,7 +32,7 @@ export class ModelledRules implements ServiceRules {
 }
 
 /** None of its programs listens. */
-export const noPrograms = (address: string): MachinePortsParts => ({
+export const noPrograms = (address: string): MachinePortsDependencies => ({
   addresses: [address],
   listening: async () => new Set(),
   onTaken() {},

@@ -11,7 +11,7 @@ import { again, done, type Outcome } from '../../../runtime/reconcile/controller
 import { NodeUnavailableError, type NodeDirectories } from '../../../runtime/reconcile/node-directories.js';
 import { isAlreadyExists, messageOf } from '../write-errors.js';
 import type { RecordClaimEvent } from './claim-provisioning.js';
-import { folderOf, directoryVolume, findUnsupportedFeature } from './directory-volume.js';
+import { directoryOf, directoryVolume, findUnsupportedFeature } from './directory-volume.js';
 import { CLAIMS, type StorageViews, VOLUMES } from './volume-views.js';
 
 /** Retry delay for a ready node whose agent does not respond. It is probably starting. */
@@ -28,7 +28,7 @@ export class DirectoryProvisioning {
   ) {}
 
   async make(claim: PersistentVolumeClaim, client: ResourceClient): Promise<Outcome> {
-    if (this.views.volumes.get(folderOf(claim).volume)) return done; // The volume exists and is being bound.
+    if (this.views.volumes.get(directoryOf(claim).volume)) return done; // The volume exists and is being bound.
     const storageClass = this.views.classes.get(storageClassOf(claim));
     if (!storageClass) return again(CLASS_COMES_MS); // The binder reports the missing class.
     const why = findUnsupportedFeature(claim);
@@ -39,7 +39,7 @@ export class DirectoryProvisioning {
     if (!node) return this.#leaveNode(claim, client, `node ${JSON.stringify(name)} no longer exists`);
     let path: string;
     try {
-      path = await this.folders.make(name, folderOf(claim));
+      path = await this.folders.make(name, directoryOf(claim));
     } catch (error) {
       if (error instanceof NodeUnavailableError && isReady(node)) return again(AGENT_STARTS_MS);
       return this.#leaveNode(claim, client, messageOf(error));

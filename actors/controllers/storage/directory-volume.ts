@@ -38,7 +38,7 @@ export function findUnsupportedFeature({ spec }: PersistentVolumeClaim): string 
 }
 
 /** The volume is named after the claim's UID, which makes provisioning idempotent. */
-export function folderOf({ metadata }: PersistentVolumeClaim): VolumeDirectory {
+export function directoryOf({ metadata }: PersistentVolumeClaim): VolumeDirectory {
   return { volume: `pvc-${metadata.uid}`, namespace: metadata.namespace ?? '', claim: metadata.name };
 }
 
@@ -59,7 +59,7 @@ export function directoryVolume(claim: PersistentVolumeClaim, of: StorageClass, 
     apiVersion: 'v1',
     kind: 'PersistentVolume',
     metadata: {
-      name: folderOf(claim).volume,
+      name: directoryOf(claim).volume,
       annotations: { [PROVISIONED_BY]: DIRECTORY_PROVISIONER, [DIRECTORY_NODES]: [node.metadata.name, ...next].join() },
       finalizers: [DIRECTORY_FINALIZER],
     },

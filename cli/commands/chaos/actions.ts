@@ -42,9 +42,9 @@ export function parseAction(line: string): Action {
     throw new ChaosError(
       `${quoted(line)}: write ${effects.includes(verb) ? `${verb} SUBJECT` : `${verb} WHAT SELECTOR`}`,
     );
-  if (verb === 'kill') return killOf(rest[0]!, rest[1]!);
-  if (verb === 'pause') return pauseOf(rest[0]!, rest[1]!, required(flags, 'for', line));
-  return busFaultOf(verb as BusEffect, rest[0]!, {
+  if (verb === 'kill') return parseKill(rest[0]!, rest[1]!);
+  if (verb === 'pause') return parsePause(rest[0]!, rest[1]!, required(flags, 'for', line));
+  return parseBusFault(verb as BusEffect, rest[0]!, {
     rate: flags.get('rate') ?? '1',
     for: required(flags, 'for', line),
     by: flags.get('by'),
@@ -52,19 +52,19 @@ export function parseAction(line: string): Action {
 }
 
 /** Throws ChaosError if `what` cannot be killed. */
-export function killOf(what: string, select: string): Action {
+export function parseKill(what: string, select: string): Action {
   if (!killTargets.includes(what)) throw new ChaosError(`cannot kill ${quoted(what)}: use ${orList(killTargets)}`);
   return { kind: 'kill', what: what as KillTarget, select };
 }
 
 /** Throws ChaosError if `what` cannot be paused or `time` is not a duration. */
-export function pauseOf(what: string, select: string, time: string): Action {
+export function parsePause(what: string, select: string, time: string): Action {
   if (!pauseTargets.includes(what)) throw new ChaosError(`cannot pause ${quoted(what)}: use ${orList(pauseTargets)}`);
   return { kind: 'pause', what: what as PauseTarget, select, forMs: durationMs(time) };
 }
 
 /** Throws ChaosError if the rate or a duration is invalid. */
-export function busFaultOf(
+export function parseBusFault(
   effect: BusEffect,
   subject: string,
   options: { readonly rate: string; readonly for: string; readonly by?: string | undefined },

@@ -23,8 +23,8 @@ export function addChaos(program: Command): void {
     .argument('<what>', 'One of actor, shard, host, gateway or agent')
     .argument('<selector>', 'Name or address; with a * wildcard, one match is picked at random')
     .action(async (what, selector, options) => {
-      const [{ killOf }, { act }] = [await import('./actions.js'), await import('./main.js')];
-      await act(killOf(what, selector), options);
+      const [{ parseKill }, { act }] = [await import('./actions.js'), await import('./main.js')];
+      await act(parseKill(what, selector), options);
     });
   withOperatorFlags(chaos.command('pause'))
     .description('Pause a process with SIGSTOP for a given time')
@@ -32,8 +32,8 @@ export function addChaos(program: Command): void {
     .argument('<selector>', 'Process name; with a * wildcard, one match is picked at random')
     .requiredOption('--for <duration>', 'Length of the pause, e.g. 10s or 2m')
     .action(async (what, selector, options) => {
-      const [{ pauseOf }, { act }] = [await import('./actions.js'), await import('./main.js')];
-      await act(pauseOf(what, selector, options.for), options);
+      const [{ parsePause }, { act }] = [await import('./actions.js'), await import('./main.js')];
+      await act(parsePause(what, selector, options.for), options);
     });
   for (const effect of ['drop', 'delay', 'duplicate'] as const) addBusFault(chaos, effect);
   withOperatorFlags(chaos.command('run'))
@@ -61,8 +61,8 @@ function addBusFault(chaos: Command, effect: 'drop' | 'delay' | 'duplicate'): vo
   if (effect === 'delay')
     command.option('--by <duration>', 'Maximum delay; each message is delayed by a random time up to this', '200ms');
   command.action(async (subject, options) => {
-    const [{ busFaultOf }, { act }] = [await import('./actions.js'), await import('./main.js')];
-    await act(busFaultOf(effect, subject, options), options);
+    const [{ parseBusFault }, { act }] = [await import('./actions.js'), await import('./main.js')];
+    await act(parseBusFault(effect, subject, options), options);
   });
 }
 

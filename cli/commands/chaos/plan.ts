@@ -40,7 +40,7 @@ const limits = { forMsMax: 60 * 60_000, calmMsMax: 10 * 60_000, faultsMax: 1_000
 const defaults = { calm: '30s', writesPerSecond: 20 } as const;
 
 /** Parses a YAML plan. Throws a one-line ChaosError for the first problem. */
-export function planOf(text: Uint8Array | string): Plan {
+export function parsePlan(text: Uint8Array | string): Plan {
   const plan = mapping(parsed(text), 'the plan', ['seed', 'for', 'calm', 'load', 'steps', 'rates']);
   const load = mapping(plan['load'] ?? {}, 'load', ['writesPerSecond']);
   const steps = list(plan['steps'], 'steps').map((step, i) => parseStep(step, `steps[${i}]`));

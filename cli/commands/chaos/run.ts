@@ -13,7 +13,7 @@ import { ChaosError } from './chaos-error.js';
 import { ClusterFaults, type Outcome } from './cluster-faults.js';
 import { durationText } from '../../../server/process/durations.js';
 import { ChaosLoad } from './load.js';
-import { type Plan, type ScheduledFault, planOf, buildSchedule } from './plan.js';
+import { type Plan, type ScheduledFault, parsePlan, buildSchedule } from './plan.js';
 import { type Check, type FaultRecord, hasFailed, reportLines, type RunReport } from './report.js';
 import { SeededRandom } from '../../../server/process/seeded-random.js';
 import { type Ownership, ShardChecker } from './shard-checker.js';
@@ -34,7 +34,7 @@ const watchLagMs = 10_000;
 
 /** Sets the process's exit code to 1 if the run fails. */
 export async function run(options: RunOptions): Promise<void> {
-  const plan = planOf(contents(options.plan));
+  const plan = parsePlan(contents(options.plan));
   const operator = await Operator.connect(options);
   const progress = new Progress();
   const interrupt = handleInterrupt(progress);

@@ -1,6 +1,6 @@
 /** `troupe completion SHELL`: prints a static script, so that completing a word never starts Troupe. */
 import type { Command } from 'commander';
-import { programOf } from '../k/main.js';
+import { createClientCommand } from '../k/main.js';
 import { bashScript } from './bash-script.js';
 import { type CompletionContext, completionContextsOf } from './command-words.js';
 import { fishScript } from './fish-script.js';
@@ -22,7 +22,7 @@ export function printCompletion(shell: string, program: Command): void {
 export function allCompletionContexts(program: Command): CompletionContext[] {
   const clientContexts = ['k', 'kubectl'].flatMap((name) =>
     completionContextsOf(
-      programOf(() => {}),
+      createClientCommand(() => {}),
       name,
     ),
   );

@@ -22,7 +22,7 @@ type Work<O> = (session: Session, args: readonly string[], options: O) => Promis
 export async function k(args: readonly string[]): Promise<number> {
   process.stdout.on('error', ignoreClosedPipe);
   let code = 0;
-  const program = programOf((result) => {
+  const program = createClientCommand((result) => {
     code = result;
   });
   try {
@@ -43,7 +43,7 @@ export async function k(args: readonly string[]): Promise<number> {
 }
 
 /** Builds the command parser. `finish` receives the exit code of the command that ran. */
-export function programOf(finish: (code: number) => void): Command {
+export function createClientCommand(finish: (code: number) => void): Command {
   const program = withHelpLayout(new Command(commandStart('k')))
     .description('A small kubectl-like client. Uses KUBECONFIG or ./.troupe/admin.kubeconfig')
     .helpCommand(false)

@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { valuesOf } from '../../cgroups/cgroup-files.js';
-import { containerFolder } from '../../cgroups/cgroup-paths.js';
+import { containerCgroupPath } from '../../cgroups/cgroup-paths.js';
 import type { Engine } from './engine.js';
 import type { Stopper } from './stopper.js';
 
@@ -31,7 +31,7 @@ export class OutOfMemory {
     try {
       const found = await this.engine.find((docker) => docker.getContainer(id).inspect());
       const parent = found?.HostConfig.CgroupParent;
-      if (found?.State.Running && (!parent || (await this.#wasOomKilled(containerFolder(parent, id)))))
+      if (found?.State.Running && (!parent || (await this.#wasOomKilled(containerCgroupPath(parent, id)))))
         await this.stopper.stop(id, 0);
     } catch {
       // Docker is unavailable.

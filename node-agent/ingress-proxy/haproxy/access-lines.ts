@@ -7,7 +7,7 @@ import type {
 import { isWebServerHash } from '../../../networking/proxy/read-users.js';
 import { hexOf, isSet, quoted, errorResponseRule } from './config-text.js';
 import { authHeaderLines, authDenialLines, IS_AUTHENTICATED, subrequestLines } from './forward-auth-lines.js';
-import type { SharedParts } from './shared-parts.js';
+import type { SharedSections } from './shared-sections.js';
 import { templateFormat } from './template-format.js';
 
 const FORBIDDEN = errorResponseRule(403, 'forbidden', 'Access is denied.');
@@ -35,7 +35,7 @@ export function clientCertificateLines({ mode, subject, errorPage, isForwarded }
 }
 
 /** A denied address is rejected even with `satisfiesAny`. */
-export function sourceLines(shared: SharedParts, name: string, filters: ProxyFilters): string[] {
+export function sourceLines(shared: SharedSections, name: string, filters: ProxyFilters): string[] {
   const { allowedSources, deniedSources, satisfiesAny, users, forwardAuth } = filters;
   const isAllowed = allowedSources && shared.isSourceIn(`${name}.allowed`, allowedSources);
   const hasAlternative = satisfiesAny && (users ?? forwardAuth);
@@ -47,7 +47,7 @@ export function sourceLines(shared: SharedParts, name: string, filters: ProxyFil
 }
 
 /** `authSocket` is the socket for reaching the `forwardAuth` server. txn.admitted is set only with `satisfiesAny`. */
-export function loginLines(shared: SharedParts, name: string, filters: ProxyFilters, authSocket: string): string[] {
+export function loginLines(shared: SharedSections, name: string, filters: ProxyFilters, authSocket: string): string[] {
   const { users, forwardAuth, satisfiesAny } = filters;
   const isPending = `!${isSet('admitted')}`;
   const challenge = (condition: string) =>
@@ -71,7 +71,7 @@ export function loginLines(shared: SharedParts, name: string, filters: ProxyFilt
 }
 
 /** Sets txn.logged_in. HAProxy verifies the hashes of crypt(3), and lua/passwords.lua the others. */
-function passwordLines(shared: SharedParts, name: string, { users }: BasicAuthFilter): string[] {
+function passwordLines(shared: SharedSections, name: string, { users }: BasicAuthFilter): string[] {
   const { crypt = [], other = [] } = Object.groupBy(users, ({ hash }) => (isWebServerHash(hash) ? 'other' : 'crypt'));
   const lines: string[] = [];
   if (crypt.length > 0) {

@@ -25,7 +25,7 @@ import type { ProxyBackend, ProxyServer } from './proxy-files.js';
 import type { RuleRoute } from './request-rules.js';
 import { caFile, serversOf } from './pool-servers.js';
 import { redirectLines } from './rewrite-lines.js';
-import { SharedParts } from './shared-parts.js';
+import { SharedSections } from './shared-sections.js';
 
 /** The origin of an action: a rule, or a host's default when none of its rules match. */
 export interface ActionSource {
@@ -50,7 +50,7 @@ const NO_TARGET: DirectResponse = { status: 500, reason: 'no-target' };
 
 export class BackendRegistry {
   private readonly backends = new Map<string, ProxyBackend>();
-  readonly shared = new SharedParts();
+  readonly shared = new SharedSections();
   /** CA certificates in PEM, by file name. */
   readonly authorities = new Map<string, string>();
 

@@ -4,7 +4,7 @@ import type { AuthServer } from '../../../networking/proxy/proxy-filters.js';
 import { isHostName } from '../../../networking/proxy/safe-strings.js';
 import { isSet } from './config-text.js';
 import type { ProxyBackend } from './proxy-files.js';
-import type { SharedParts } from './shared-parts.js';
+import type { SharedSections } from './shared-sections.js';
 
 /** The author of an Ingress must not reach the node's loopback services or a cloud's metadata service. */
 const NODE_ONLY = [
@@ -19,7 +19,7 @@ const NODE_ONLY = [
 
 /** `nameservers`: as `dns.getServers` returns them. The address is checked after each lookup. */
 export function externalAuthBackend(
-  shared: SharedParts,
+  shared: SharedSections,
   { host, port, isTls }: Extract<AuthServer, { kind: 'external' }>,
   nameservers: readonly string[],
 ): ProxyBackend {

@@ -6,7 +6,7 @@ import { templatesOf } from './forward-auth-lines.js';
 import { corsLines, headerLines, preflightLines } from './header-lines.js';
 import { bodyLimitLines, rateLines } from './limit-lines.js';
 import { rewriteLines, spellingLines } from './rewrite-lines.js';
-import type { SharedParts } from './shared-parts.js';
+import type { SharedSections } from './shared-sections.js';
 import { captureLines, templateFormat } from './template-format.js';
 
 export interface FilteredBackend {
@@ -20,7 +20,7 @@ export interface FilteredBackend {
   readonly location?: string | undefined;
 }
 
-export function filterLines(shared: SharedParts, backend: FilteredBackend): string[] {
+export function filterLines(shared: SharedSections, backend: FilteredBackend): string[] {
   const { name, path, filters, authSocket, location } = backend;
   const { clientCertificate, rate, bodyBytesMax, cors, forwardAuth, host, path: rewrite } = filters;
   const templates = [

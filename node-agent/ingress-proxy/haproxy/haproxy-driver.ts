@@ -6,7 +6,7 @@ import { type Applied, HaproxyUpdater, type HaproxyUpdaterDependencies } from '.
 import { ProxyRefusedError } from './haproxy.js';
 import { type CompiledTable, withUpdatedEndpoints } from './endpoint-updates.js';
 import { CONFIG_FILE, textsOf } from './proxy-files.js';
-import { RefusedParts } from './refused-parts.js';
+import { RejectedEntries } from './rejected-entries.js';
 import { soundTable } from './sound-table.js';
 
 export interface Served {
@@ -23,7 +23,7 @@ const CHECKS_MAX = 50;
 
 export class HaproxyDriver {
   readonly #proxy: HaproxyUpdater;
-  readonly #refused = new RefusedParts();
+  readonly #refused = new RejectedEntries();
   #names: BackendNames;
   /** What HAProxy is serving; undefined if that is unknown. */
   #served: (CompiledTable & Pick<Served, 'refused'>) | undefined;

@@ -1,14 +1,14 @@
 /** Generates rate limits and the size limit of request bodies. See lua/limits.lua. */
 import type { RateLimitFilter } from '../../../networking/proxy/proxy-filters.js';
 import { isSet, errorResponseRule } from './config-text.js';
-import type { SharedParts } from './shared-parts.js';
+import type { SharedSections } from './shared-sections.js';
 
 /** The number of clients tracked per zone. Beyond that, HAProxy evicts the least recent ones. */
 const CLIENTS_MAX = '100k';
 const EXPIRY_SECONDS_MAX = 86_400;
 
 /** A request counts only if every limit admits it. */
-export function rateLines(shared: SharedParts, name: string, rate: RateLimitFilter): string[] {
+export function rateLines(shared: SharedSections, name: string, rate: RateLimitFilter): string[] {
   const { zone = name, also, exemptSources, status = 503 } = rate;
   const limits = also ? [rate, also] : [rate];
   const drainSeconds = limits.map(({ requestsMax, perSeconds, burst }) => ((burst + 1) * perSeconds) / requestsMax);
@@ -28,7 +28,7 @@ export function rateLines(shared: SharedParts, name: string, rate: RateLimitFilt
   ];
 }
 
-export function bodyLimitLines(shared: SharedParts, bytesMax: number): string[] {
+export function bodyLimitLines(shared: SharedSections, bytesMax: number): string[] {
   shared.scripts.add('limits.lua');
   return [
     `${errorResponseRule(413, 'body-too-large', 'The request body is too large.')} if { req.hdr_val(content-length) gt ${bytesMax} }`,

@@ -5,7 +5,7 @@
 import { constants, existsSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import path from 'node:path';
-import { runProgram } from '../../network/machine-program.js';
+import { runExecutable } from '../../network/executables.js';
 
 export const PIPE_FILE = 'requests.pipe';
 /** HAProxy's file descriptor for the pipe, the first after the standard streams. */
@@ -16,7 +16,7 @@ const LINE_MAX = 8_192;
 /** Opens the pipe for reading too. Otherwise HAProxy's writes would fail while no agent is running. */
 export async function openForWriter(folder: string): Promise<number> {
   const file = path.join(folder, PIPE_FILE);
-  if (!existsSync(file)) await runProgram('mkfifo', ['-m', '600', file]);
+  if (!existsSync(file)) await runExecutable('mkfifo', ['-m', '600', file]);
   return openSync(file, constants.O_RDWR | constants.O_NONBLOCK);
 }
 

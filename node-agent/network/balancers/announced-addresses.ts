@@ -13,7 +13,7 @@ import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
 
-export interface AnnouncingParts {
+export interface AnnouncerDependencies {
   readonly feeds: Pick<FeedSubscriptions, 'hear' | 'onAnswered'>;
   readonly place: { readonly node: string; readonly addresses: readonly string[] };
   readonly clock: Clock;
@@ -32,7 +32,7 @@ export class AnnouncedAddresses {
   /** Undefined while the node announces no address. */
   #leased: LeasedAddresses | undefined;
 
-  constructor(private readonly parts: AnnouncingParts) {
+  constructor(private readonly parts: AnnouncerDependencies) {
     this.#services = parts.feeds.hear(serviceFeed);
     this.#services.onChange(() => this.#work());
     parts.feeds.onAnswered((sentMs) => {

@@ -6,7 +6,7 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { ipRangeText } from '../../../schemas/go/ip-address.js';
 import type { PortMapping } from '../../containers/container-runtime.js';
 import type { HostPorts, OpenPorts } from '../../containers/host-ports.js';
-import { runProgram } from '../machine-program.js';
+import { runExecutable } from '../executables.js';
 import { machineRoutes } from '../machine-routes.js';
 import { listeningPorts } from '../services/listening-ports.js';
 import { endStaleFlows } from '../services/stale-flows.js';
@@ -70,7 +70,7 @@ export class NftHostPorts implements HostPorts {
     this.#again?.cancel();
     if (open.length > 0) this.#again = this.clock.after(AGAIN_MS, () => this.#loadAgain());
     const anew = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
-    await runProgram('nft', ['-f', '-'], open.length > 0 ? `${anew}${portTableText(this.table, open)}\n` : anew);
+    await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${anew}${portTableText(this.table, open)}\n` : anew);
     if (open.length === 0) return;
     await letLocalhostReach(open);
     await endStaleFlows(open.flatMap(frontsOfUdp)).catch((error: Error) =>

@@ -9,8 +9,8 @@ import type { Readable, Writable } from 'node:stream';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { VirtualIp } from '../../../schemas/fleet/machines.js';
-import { programPath } from '../machine-program.js';
-import { addressProgram } from './address-program.js';
+import { findExecutable } from '../executables.js';
+import { addressScript } from './address-script.js';
 
 interface Lease {
   readonly endMs: number;
@@ -37,7 +37,7 @@ export class LeasedAddresses {
   readonly ended: Promise<string>;
 
   constructor(private readonly ports: { readonly clock: Clock; readonly logger: Logger }) {
-    this.#perl = spawn(programPath('perl') ?? 'perl', addressProgram(), { stdio: ['pipe', 'pipe', 'inherit'] });
+    this.#perl = spawn(findExecutable('perl') ?? 'perl', addressScript(), { stdio: ['pipe', 'pipe', 'inherit'] });
     createInterface(this.#perl.stdout).on('line', (line) => this.#waiting.shift()?.(line));
     this.#perl.stdin.on('error', () => {}); // The exit of the process reports the failure.
     this.ended = new Promise((resolve) => {

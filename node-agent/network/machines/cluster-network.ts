@@ -17,9 +17,9 @@ import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { hasIpv6 } from '../ipv6-machine.js';
-import { runProgram } from '../machine-program.js';
+import { runExecutable } from '../executables.js';
 import { assertMachineFits, NodeNetwork, type NodeNetworkOptions, NoNetworkError } from '../node-network.js';
-import { LateLinks } from './late-links.js';
+import { DeferredLinks } from './deferred-links.js';
 import { networksOfMachine } from './machine-networks.js';
 import { markOf, rangesOfPods, removeRange } from './paths-removal.js';
 import { wireguardDevice } from './peer-lines.js';
@@ -61,7 +61,7 @@ interface Followed {
 }
 
 export class ClusterNetwork {
-  readonly links: LateLinks;
+  readonly links: DeferredLinks;
   #network: NodeNetwork | undefined;
   /** The ranges most recently assigned to this machine. */
   #own: OwnRanges | undefined;
@@ -83,7 +83,7 @@ export class ClusterNetwork {
     private readonly mtuBytes: number,
     private readonly wireguard: Wireguard | undefined,
   ) {
-    this.links = new LateLinks(options.clock, () =>
+    this.links = new DeferredLinks(options.clock, () =>
       options.say('The control plane gives this node no addresses for pods, so they get those of Docker.'),
     );
   }
@@ -213,6 +213,6 @@ async function mtuAt(machine: string | undefined): Promise<number> {
   const [name] =
     Object.entries(networkInterfaces()).find(([, list]) => list?.some(({ address }) => address === machine)) ?? [];
   if (name === undefined) return USUAL_MTU_BYTES;
-  const [, mtu] = /\bmtu (\d+)/.exec(await runProgram('ip', ['link', 'show', 'dev', name])) ?? [];
+  const [, mtu] = /\bmtu (\d+)/.exec(await runExecutable('ip', ['link', 'show', 'dev', name])) ?? [];
   return Number(mtu ?? USUAL_MTU_BYTES);
 }

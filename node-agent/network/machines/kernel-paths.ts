@@ -3,7 +3,7 @@
  * still applies the remaining commands and then rejects.
  */
 import type { IpRange } from '../../../schemas/go/ip-address.js';
-import { runProgram } from '../machine-program.js';
+import { runExecutable } from '../executables.js';
 import {
   destinationsIn,
   families,
@@ -19,7 +19,7 @@ import {
 import type { KnownPeer } from './sealed-peers.js';
 import type { Tunnel } from './tunnel.js';
 
-export interface KernelPathsParts {
+export interface KernelPathsDependencies {
   /** This machine's pod range. */
   readonly range: IpRange;
   readonly tunnel: Tunnel;
@@ -27,11 +27,11 @@ export interface KernelPathsParts {
 }
 
 export class KernelPaths {
-  constructor(private readonly parts: KernelPathsParts) {}
+  constructor(private readonly parts: KernelPathsDependencies) {}
 
   /** Returns the routes of all Troupe clusters on the machine, as printed by `ip`. */
   routes(): Promise<string> {
-    return runProgram('ip', [this.#family.flag, 'route', 'show', 'proto', String(PROTOCOL)]);
+    return runExecutable('ip', [this.#family.flag, 'route', 'show', 'proto', String(PROTOCOL)]);
   }
 
   /** Installs the desired routes and removes this cluster's other routes. */
@@ -52,7 +52,7 @@ export class KernelPaths {
     const entries = peers.map((peer) => tunnelEntries(peer, own));
     const results = await Promise.allSettled([
       this.#ip([this.#hasAddress(tunnelEnd(range), own.device), ...entries.map(({ ip }) => ip)]),
-      runProgram('bridge', ['-force', '-batch', '-'], linesOf(entries.map(({ bridge }) => bridge))),
+      runExecutable('bridge', ['-force', '-batch', '-'], linesOf(entries.map(({ bridge }) => bridge))),
     ]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
@@ -65,7 +65,7 @@ export class KernelPaths {
   }
 
   async #ip(lines: readonly string[]): Promise<void> {
-    await runProgram('ip', [this.#family.flag, '-force', '-batch', '-'], linesOf(lines));
+    await runExecutable('ip', [this.#family.flag, '-force', '-batch', '-'], linesOf(lines));
   }
 
   #hasAddress(address: string, device: string): string {

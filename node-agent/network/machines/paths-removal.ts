@@ -2,8 +2,8 @@
 import { hash } from 'node:crypto';
 import { ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
-import { letInterfacePassNoMore, letPodsPassNoMore } from '../forwarding.js';
-import { runProgram } from '../machine-program.js';
+import { removeInterfaceForwardRules, removeForwardRules } from '../forwarding.js';
+import { runExecutable } from '../executables.js';
 import { gatewayOf } from '../pod-range.js';
 import {
   destinationsIn,
@@ -35,7 +35,7 @@ export async function removeRange(clusterId: string, text: string): Promise<void
   const range = parseIpRange(text);
   if (!range) return;
   const [{ flag, bits, tables }, mark] = [families[range.family], markOf(clusterId)];
-  await letPodsPassNoMore(ipRangeText(range), tables);
+  await removeForwardRules(ipRangeText(range), tables);
   await removeRoutes(flag, metricOf(mark));
   const ends = [
     [gatewayOf(range), 'lo'],
@@ -44,21 +44,21 @@ export async function removeRange(clusterId: string, text: string): Promise<void
     [tunnelEnd(range), wireguardDevice(mark)],
   ] as const;
   for (const [address, device] of ends)
-    await runProgram('ip', [flag, 'addr', 'del', `${address}/${bits}`, 'dev', device]).catch(ignored);
+    await runExecutable('ip', [flag, 'addr', 'del', `${address}/${bits}`, 'dev', device]).catch(ignored);
 }
 
 export async function removeTunnels(clusterId: string): Promise<void> {
   const mark = markOf(clusterId);
   for (const device of [tunnelDevice(mark), wireguardDevice(mark)])
-    await runProgram('ip', ['link', 'del', device]).catch(ignored);
-  await letInterfacePassNoMore(wireguardDevice(mark));
+    await runExecutable('ip', ['link', 'del', device]).catch(ignored);
+  await removeInterfaceForwardRules(wireguardDevice(mark));
 }
 
 async function removeRoutes(flag: string, metric: number): Promise<void> {
   const ours = ['proto', String(PROTOCOL)];
-  const listed = await runProgram('ip', [flag, 'route', 'show', ...ours]).catch(ignored);
+  const listed = await runExecutable('ip', [flag, 'route', 'show', ...ours]).catch(ignored);
   for (const destination of destinationsIn(listed, metric))
-    await runProgram('ip', [flag, 'route', 'del', destination, ...ours, 'metric', String(metric)]).catch(ignored);
+    await runExecutable('ip', [flag, 'route', 'del', destination, ...ours, 'metric', String(metric)]).catch(ignored);
 }
 
 const ignored = () => '';

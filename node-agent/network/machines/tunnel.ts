@@ -2,7 +2,7 @@
  * This machine's VXLAN interface to all other machines. One interface carries pod traffic of both families over IPv4.
  */
 import type { IpRange } from '../../../schemas/go/ip-address.js';
-import { runProgram } from '../machine-program.js';
+import { runExecutable } from '../executables.js';
 import { macOf, tunnelNumber } from './peer-lines.js';
 
 const VXLAN_PORT = 4_789;
@@ -33,14 +33,14 @@ export class Tunnel {
   async #make(): Promise<void> {
     const { device, range, machine, mtuBytes } = this.options;
     const [number, local] = [`id ${tunnelNumber(range)}`, `local ${machine}`];
-    const found = await runProgram('ip', ['-d', 'link', 'show', 'dev', device]).catch(() => '');
+    const found = await runExecutable('ip', ['-d', 'link', 'show', 'dev', device]).catch(() => '');
     if (found.includes(`${number} ${local} `) && found.includes(`mtu ${mtuBytes} `)) return;
-    if (found !== '') await runProgram('ip', ['link', 'del', device]);
+    if (found !== '') await runExecutable('ip', ['link', 'del', device]);
     const place = `mtu ${mtuBytes} address ${macOf(range)}`;
     const lines = [
       `link add name ${device} ${place} type vxlan ${number} ${local} dstport ${VXLAN_PORT} nolearning`,
       `link set ${device} up`,
     ];
-    await runProgram('ip', ['-batch', '-'], `${lines.join('\n')}\n`);
+    await runExecutable('ip', ['-batch', '-'], `${lines.join('\n')}\n`);
   }
 }

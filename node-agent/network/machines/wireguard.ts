@@ -5,8 +5,8 @@
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { IpFamily } from '../../../schemas/go/ip-address.js';
-import { letInterfacePass } from '../forwarding.js';
-import { programPath, runProgram } from '../machine-program.js';
+import { addInterfaceForwardRules } from '../forwarding.js';
+import { findExecutable, runExecutable } from '../executables.js';
 import {
   LivingPeers,
   leadersIn,
@@ -37,14 +37,14 @@ export class Wireguard {
    * connections.
    */
   static async open(device: string, mtuBytes: number, clock: Clock): Promise<Wireguard | undefined> {
-    if (!programPath('wg')) return undefined;
+    if (!findExecutable('wg')) return undefined;
     const key = (await keyOf(device)) ?? (await make(device).then(() => keyOf(device), ignored));
     return key === undefined ? undefined : new Wireguard(device, key, mtuBytes - MORE_BYTES, clock);
   }
 
   /** Maps each pod range to the key of the peer that the previous agent routed it through. */
   async left(): Promise<ReadonlyMap<string, string>> {
-    return leadersIn(await runProgram('wg', ['show', this.device, 'dump']));
+    return leadersIn(await runExecutable('wg', ['show', this.device, 'dump']));
   }
 
   /** Sets the peers for one address family. Returns the keys of the reachable peers. */
@@ -52,10 +52,10 @@ export class Wireguard {
     const before = this.#wanted.get(family);
     this.#wanted.set(family, peers);
     if (before?.size === 0 && peers.size === 0) return new Set();
-    const dump = await runProgram('wg', ['show', this.device, 'dump']);
+    const dump = await runExecutable('wg', ['show', this.device, 'dump']);
     const nowS = this.clock.now() / 1_000;
     const changes = peerChanges(dump, this.#all(), nowS);
-    if (changes.length > 0) await runProgram('wg', ['set', this.device, ...changes]);
+    if (changes.length > 0) await runExecutable('wg', ['set', this.device, ...changes]);
     if (peers.size > 0) await this.#up();
     return this.#living.in(dump, nowS);
   }
@@ -63,8 +63,8 @@ export class Wireguard {
   /** Brings the interface up. WireGuard does not listen until then. */
   async #up(): Promise<void> {
     if (this.#isUp) return;
-    await runProgram('ip', ['link', 'set', this.device, 'mtu', String(this.mtuBytes), 'up']);
-    await letInterfacePass(this.device);
+    await runExecutable('ip', ['link', 'set', this.device, 'mtu', String(this.mtuBytes), 'up']);
+    await addInterfaceForwardRules(this.device);
     this.#isUp = true;
   }
 
@@ -80,16 +80,16 @@ export class Wireguard {
 const ignored = () => undefined;
 
 async function keyOf(device: string): Promise<string | undefined> {
-  const shown = await runProgram('wg', ['show', device, 'public-key']).catch(() => '');
+  const shown = await runExecutable('wg', ['show', device, 'public-key']).catch(() => '');
   return /^\S+=$/m.exec(shown)?.[0];
 }
 
 /** Creates the interface with the kernel module, or else with Debian's `wireguard-go`. */
 async function make(device: string): Promise<void> {
-  await runProgram('ip', ['link', 'del', device]).catch(ignored); // A previous agent may have crashed during setup.
+  await runExecutable('ip', ['link', 'del', device]).catch(ignored); // A previous agent may have crashed during setup.
   const inKernel = ['link', 'add', 'name', device, 'type', 'wireguard'];
-  await runProgram('ip', inKernel).catch(() => runProgram('wireguard-go', [device]));
+  await runExecutable('ip', inKernel).catch(() => runExecutable('wireguard-go', [device]));
   // `wg` reads keys only from files.
   const command = 'wg genkey | wg set "$0" private-key /dev/stdin listen-port "$1"';
-  await runProgram('sh', ['-c', command, device, String(WIREGUARD_PORT)]);
+  await runExecutable('sh', ['-c', command, device, String(WIREGUARD_PORT)]);
 }

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { PolicyItem } from '../../../networking/policies/policy-feed.js';
-import { hasTable, runProgram } from '../machine-program.js';
+import { hasTable, runExecutable } from '../executables.js';
 import { NftSession } from '../services/nft-session.js';
 import { LoadedPolicies } from './loaded-policies.js';
 import type { HeldAddress, PolicyRules } from './policy-rules.js';
@@ -31,7 +31,7 @@ export class NftPolicyRules implements PolicyRules {
   async load(items: ReadonlyMap<string, PolicyItem>, held: readonly HeldAddress[]): Promise<void> {
     const { table } = this;
     const whole = [`table inet ${table}`, `delete table inet ${table}`, tableText(table)];
-    await runProgram('nft', ['-f', '-'], `${[...whole, ...this.#loaded.all(items, held)].join('\n')}\n`);
+    await runExecutable('nft', ['-f', '-'], `${[...whole, ...this.#loaded.all(items, held)].join('\n')}\n`);
   }
 
   /** If the incremental update fails, reloads the whole table in one transaction. */
@@ -43,7 +43,7 @@ export class NftPolicyRules implements PolicyRules {
     const commands = this.#loaded.change(items, keys, held);
     try {
       const isLong = commands.reduce((sum, { length }) => sum + length, 0) > LINE_CHARS_MAX;
-      await (isLong ? runProgram('nft', ['-f', '-'], commands.join('\n')) : this.#session.run(commands));
+      await (isLong ? runExecutable('nft', ['-f', '-'], commands.join('\n')) : this.#session.run(commands));
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'the rules of network policies are loaded anew');
       await this.load(items, held);
@@ -63,5 +63,5 @@ export class NftPolicyRules implements PolicyRules {
 /** Idempotent. */
 export async function removePolicies(table: string): Promise<void> {
   // Declare the table first, because deleting a missing table fails.
-  await runProgram('nft', ['-f', '-'], `table inet ${table}\ndelete table inet ${table}\n`);
+  await runExecutable('nft', ['-f', '-'], `table inet ${table}\ndelete table inet ${table}\n`);
 }

@@ -19,7 +19,7 @@ const CONTROL_PLANE_WAIT_MS = 3_000;
 
 const NOT_RECEIVED = 'the node has not received them; check its connection to the control plane';
 
-export interface PolicyFollowerParts {
+export interface PolicyFollowerDependencies {
   readonly heard: SubscribedFeed<PolicyItem>;
   readonly checkpoint: LoadedCheckpoint;
   /** Never rejects. */
@@ -49,7 +49,7 @@ export class PolicyFollower {
   #phase: 'adopting' | 'running' | 'stopped' = 'adopting';
   #failure = '';
 
-  constructor(private readonly parts: PolicyFollowerParts) {
+  constructor(private readonly parts: PolicyFollowerDependencies) {
     this.#source = new PolicySource(parts.heard, parts.checkpoint);
     parts.heard.onChange((keys) => this.#wake(keys));
     this.#overdue = parts.clock.after(CONTROL_PLANE_WAIT_MS, () => {

@@ -7,8 +7,8 @@ import { hash } from 'node:crypto';
 import type { ReadPolicies } from '../../../networking/policies/policy-feed.js';
 import type { PodPolicies } from '../../../networking/policies/node-rules.js';
 import type { AllowRule } from '../../../networking/policies/compile-policy.js';
-import type { Elements } from '../services/front-elements.js';
-import { digitOf, type FamilyDigit, frontOf, type RuleFamily, ruleFamilies } from '../services/rule-families.js';
+import type { Elements } from '../services/frontend-elements.js';
+import { digitOf, type FamilyDigit, frontendOf, type RuleFamily, ruleFamilies } from '../services/rule-families.js';
 import type { HeldAddress } from './policy-rules.js';
 
 const families = Object.values(ruleFamilies);
@@ -108,7 +108,7 @@ function ruleOf(
     pods && `${ip} ${side} @${setOf(pods, digit)}`,
     known && `${ip} ${side} { ${known.join(', ')} }`,
     ports && `${ports.protocol.toLowerCase()} dport { ${ports.ranges.join(', ')} }`,
-    ends && `${frontOf(family)} @${setOf(ends, digit)}`,
+    ends && `${frontendOf(family)} @${setOf(ends, digit)}`,
     'accept',
   ];
   return parts.filter(Boolean).join(' ');

@@ -1,5 +1,5 @@
 /** Computes the nftables commands that turn one set of elements into another. Pure. */
-import type { Elements } from './front-elements.js';
+import type { Elements } from './frontend-elements.js';
 
 /** Deletions come first, because a map rejects a second value for a key. */
 export function changeCommands(table: string, before: Elements, after: Elements): string[] {

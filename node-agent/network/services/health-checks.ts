@@ -14,7 +14,7 @@ interface Check {
   count: number;
 }
 
-export interface HealthChecksParts {
+export interface HealthChecksDependencies {
   readonly place: NodeLocation & { readonly addresses: readonly string[] };
   readonly logger: Logger;
 }
@@ -24,7 +24,7 @@ export class HealthChecks {
   /** Whether the machine's Service rules are in sync. */
   isHealthy = false;
 
-  constructor(private readonly parts: HealthChecksParts) {}
+  constructor(private readonly parts: HealthChecksDependencies) {}
 
   /** Call whenever a Service or its endpoints change. */
   note(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {

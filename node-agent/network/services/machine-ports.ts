@@ -5,7 +5,7 @@
 import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
 import { portText } from '../../../networking/services/frontends.js';
 
-export interface MachinePortsParts {
+export interface MachinePortsDependencies {
   readonly addresses: readonly string[];
   /** Returns the ports on which local processes listen, such as `80/TCP`. */
   listening(): Promise<ReadonlySet<string>>;
@@ -21,7 +21,7 @@ export class MachinePorts {
   #listening = NONE;
   #told = '';
 
-  constructor(private readonly parts: MachinePortsParts) {}
+  constructor(private readonly parts: MachinePortsDependencies) {}
 
   get listening(): ReadonlySet<string> {
     return this.#listening;

@@ -2,11 +2,11 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
-import { runProgram } from '../machine-program.js';
-import { LoadedFronts } from './loaded-fronts.js';
+import { runExecutable } from '../executables.js';
+import { LoadedFrontends } from './loaded-frontends.js';
 import { NftSession } from './nft-session.js';
 import { digitOf, type FamilyDigit } from './rule-families.js';
-import { type TablePlace, tableText } from './rule-table.js';
+import { type RuleTableConfig, tableText } from './rule-table.js';
 import type { ServiceRules } from './service-rules.js';
 
 /** Longer batches go to a separate `nft -f` process instead of the interactive session. */
@@ -16,18 +16,18 @@ const NOBODY: ReadonlySet<string> = new Set();
 type FilledSet = `${'bridged' | 'elsewhere'}${FamilyDigit}`;
 
 export class NftServiceRules implements ServiceRules {
-  readonly #loaded: LoadedFronts;
+  readonly #loaded: LoadedFrontends;
   readonly #session: NftSession;
   /** The contents of the address sets that change at run time. */
   readonly #sets = new Map<FilledSet, ReadonlySet<string>>();
 
   constructor(
-    private readonly place: TablePlace,
+    private readonly place: RuleTableConfig,
     clock: Clock,
     private readonly logger: Logger,
   ) {
     this.#session = new NftSession(place.table, clock);
-    this.#loaded = new LoadedFronts(place.table, place.driver);
+    this.#loaded = new LoadedFrontends(place.table, place.driver);
   }
 
   async load(fronts: readonly Frontend[]): Promise<void> {
@@ -61,7 +61,7 @@ export class NftServiceRules implements ServiceRules {
   async #run(commands: readonly string[]): Promise<void> {
     try {
       const isLong = commands.reduce((sum, { length }) => sum + length, 0) > LINE_CHARS_MAX;
-      await (isLong ? runProgram('nft', ['-f', '-'], commands.join('\n')) : this.#session.run(commands));
+      await (isLong ? runExecutable('nft', ['-f', '-'], commands.join('\n')) : this.#session.run(commands));
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'the rules of Services are loaded anew');
       await this.#reload();
@@ -69,7 +69,7 @@ export class NftServiceRules implements ServiceRules {
   }
 
   async #reload(): Promise<void> {
-    await runProgram('nft', ['-f', '-'], this.#whole());
+    await runExecutable('nft', ['-f', '-'], this.#whole());
   }
 
   *#whole(): Generator<string> {

@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
-import { programPath, runProgram } from '../machine-program.js';
+import { findExecutable, runExecutable } from '../executables.js';
 
 const ANSWER_MS = 20_000;
 /** An idle session is closed to free the process's 3 MB. */
@@ -29,7 +29,7 @@ export class NftSession {
   constructor(
     private readonly table: string,
     private readonly clock: Clock,
-    private readonly program = programPath('nft') ?? 'nft',
+    private readonly program = findExecutable('nft') ?? 'nft',
   ) {}
 
   /**
@@ -61,7 +61,7 @@ export class NftSession {
   }
 
   async #ask(): Promise<void> {
-    await runProgram(this.program, this.#question.split(' '));
+    await runExecutable(this.program, this.#question.split(' '));
   }
 
   get #question(): string {

@@ -3,7 +3,7 @@
  * stored in the conntrack mark, because packet marks affect routing, and because nft cannot later add rules for a map
  * whose key type is an expression. Pure.
  */
-import { type FamilyDigit, frontOf, type RuleFamily, ruleFamilies } from './rule-families.js';
+import { type FamilyDigit, frontendOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 
 export type PickChain =
   | `pick${FamilyDigit}_${number}`
@@ -23,7 +23,7 @@ export function rulesOf(chain: PickChain): readonly string[] {
   return [`ct mark set ${number}`, leadBy(family, map)];
 }
 
-const leadBy = (family: RuleFamily, map: string) => `dnat ${family.ip} to ${frontOf(family)} . ct mark map @${map}`;
+const leadBy = (family: RuleFamily, map: string) => `dnat ${family.ip} to ${frontendOf(family)} . ct mark map @${map}`;
 
 /**
  * Implements session affinity by mapping each client to its endpoint's id, which is never reused. `update` keeps an
@@ -31,7 +31,7 @@ const leadBy = (family: RuleFamily, map: string) => `dnat ${family.ip} to ${fron
  * 32-bit words, so IPv6 clients are hashed by source address instead, and some move when the endpoints change.
  */
 function stickRules(count: string, seconds: string): readonly string[] {
-  const [family, front] = [ruleFamilies[4], frontOf(ruleFamilies[4])];
+  const [family, front] = [ruleFamilies[4], frontendOf(ruleFamilies[4])];
   const client = `ip saddr . ${front}`;
   return [
     `ct mark set ${client} map @clients4`,

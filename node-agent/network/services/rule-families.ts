@@ -16,4 +16,4 @@ export const ruleFamilies: Readonly<Record<FamilyDigit, RuleFamily>> = {
 export const digitOf = (address: string): FamilyDigit => (address.includes(':') ? 6 : 4);
 
 /** Returns the expression for a packet's destination, which is the key of the frontend maps. */
-export const frontOf = ({ ip }: RuleFamily): string => `${ip} daddr . meta l4proto . th dport`;
+export const frontendOf = ({ ip }: RuleFamily): string => `${ip} daddr . meta l4proto . th dport`;

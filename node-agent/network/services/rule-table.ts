@@ -6,10 +6,10 @@
  */
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import { linkEnd, tunnelEnd } from '../machines/peer-lines.js';
-import { frontOf, type RuleFamily, ruleFamilies } from './rule-families.js';
+import { frontendOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 
-export interface PodsPlace {
+export interface PodNetworkConfig {
   /** This machine's pod range. */
   readonly pods: string;
   /** Every address in the pod range. */
@@ -20,12 +20,12 @@ export interface PodsPlace {
   readonly gateway: string;
 }
 
-export interface TablePlace extends PodsPlace {
+export interface RuleTableConfig extends PodNetworkConfig {
   /** Includes the cluster id, since each cluster has its own table. */
   readonly table: string;
   readonly driver: ServiceDriver;
   /** The IPv6 equivalents, in a dual-stack cluster. */
-  readonly six?: PodsPlace | undefined;
+  readonly six?: PodNetworkConfig | undefined;
   /** The name prefix of pod interfaces. Also used to drop spoofed IPv6 sources; for IPv4, rp_filter does that. */
   readonly interfaces?: string | undefined;
 }
@@ -35,7 +35,7 @@ const LED = '0x40000000';
 /** The packet mark for local delivery. IPVS sees only packets that are routed to the machine itself. */
 export const LOCAL_MARK = '0x02000000';
 
-type Family = RuleFamily & PodsPlace;
+type Family = RuleFamily & PodNetworkConfig;
 
 /**
  * Exempts path probes from connection tracking. They are sent from the first and last address of the pod range, and the
@@ -59,7 +59,7 @@ const vacant = ({ ip, digit }: Family, interfaces: string): string =>
  * Renders the whole table except the frontends' elements. An IPv4 Service address that is assigned to the machine, such
  * as that of DNS, is delivered locally.
  */
-export function tableText(place: TablePlace): string {
+export function tableText(place: RuleTableConfig): string {
   const { table, six, driver, interfaces } = place;
   const families: Family[] = [{ ...place, ...ruleFamilies[4] }, ...(six ? [{ ...six, ...ruleFamilies[6] }] : [])];
   const isIpvs = driver === 'ipvs';
@@ -69,7 +69,7 @@ export function tableText(place: TablePlace): string {
   set asked { type mark; }
   ${families.map(setsText).join('\n  ')}
   chain inside {
-    ${each((family) => [`${frontOf(family)} vmap @inner${family.digit}`, `${frontOf(family)} vmap @fronts${family.digit}`])}
+    ${each((family) => [`${frontendOf(family)} vmap @inner${family.digit}`, `${frontendOf(family)} vmap @fronts${family.digit}`])}
   }${isIpvs ? IPVS_CHAINS : ''}${six && interfaces ? ownNameChain(interfaces) : ''}
   chain guard {
     ${each((family) => {
@@ -77,7 +77,7 @@ export function tableText(place: TablePlace): string {
       // Uses `ct protocol`: with `meta l4proto` in a concatenation of ranges, nft 1.0.6 emits a one-byte byte swap,
       // which recent kernels reject.
       const source = `${ip} daddr . ct protocol . th dport . ${ip} saddr`;
-      return [`ct state new ${frontOf(family)} @ranged${digit} ${source} != @allowed${digit} drop`];
+      return [`ct state new ${frontendOf(family)} @ranged${digit} ${source} != @allowed${digit} drop`];
     })}
   }
   chain guard_pre {
@@ -98,7 +98,7 @@ export function tableText(place: TablePlace): string {
       const { ip, digit } = family;
       return [
         ...['pods', 'bridged', 'elsewhere'].map((set) => `${ip} saddr @${set}${digit} goto inside`),
-        `${ip} daddr != @services${digit} ${frontOf(family)} vmap @fronts${digit}`,
+        `${ip} daddr != @services${digit} ${frontendOf(family)} vmap @fronts${digit}`,
       ];
     })}
   }
@@ -124,7 +124,7 @@ export function tableText(place: TablePlace): string {
   }
   chain unserved {
     ip daddr @services4 fib daddr type local return
-    ${each((family) => [`${frontOf(family)} vmap @empty${family.digit}`])}
+    ${each((family) => [`${frontendOf(family)} vmap @empty${family.digit}`])}
     ct mark ${LED} return
     ${each(({ ip, digit }) => [`${ip} daddr @services${digit} goto refuse`])}
     ${interfaces ? ['ct status dnat return', each((family) => [vacant(family, interfaces)])].join('\n    ') : ''}
@@ -182,7 +182,7 @@ const ownNameChain = (interfaces: string): string => `
     iifname "${interfaces}*" ip6 saddr != fe80::/10 fib saddr . iif oif missing drop
   }`;
 
-const FRONT = frontOf(ruleFamilies[4]);
+const FRONT = frontendOf(ruleFamilies[4]);
 
 /**
  * These chains run after nftables has handled in-cluster clients, so connections that are already DNATed match no

@@ -19,14 +19,14 @@ import { SlicesByService } from '../../../networking/services/slices-by-service.
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { HealthChecks } from './health-checks.js';
-import { endText } from './kept-slots.js';
+import { endText } from './stable-slots.js';
 import type { MachinePorts } from './machine-ports.js';
 import type { ServiceRules } from './service-rules.js';
 import type { StaleFlows } from './stale-flows.js';
 
 const CHECK_MS = 30_000;
 
-export interface ServiceFollowerParts {
+export interface ServiceFollowerDependencies {
   readonly feeds: Pick<FeedSubscriptions, 'hear'>;
   readonly rules: ServiceRules;
   readonly place: NodeNetworkContext;
@@ -62,7 +62,7 @@ export class ServiceFollower {
   #isCheckDue = false;
   #stopped = false;
 
-  constructor(private readonly parts: ServiceFollowerParts) {
+  constructor(private readonly parts: ServiceFollowerDependencies) {
     this.#services = parts.feeds.hear(serviceFeed);
     this.#slices = parts.feeds.hear(endpointSliceFeed);
     this.#slicesOf = new SlicesByService(() => this.#slices.items);

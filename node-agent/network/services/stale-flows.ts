@@ -7,9 +7,9 @@ import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
-import { runProgram } from '../machine-program.js';
+import { runExecutable } from '../executables.js';
 import { sources } from '../perl/sources.mjs';
-import { frontKey } from './front-elements.js';
+import { frontendKey } from './frontend-elements.js';
 
 /**
  * How long a removed endpoint keeps being swept. Clients may have connected just before its removal, and a terminating
@@ -37,7 +37,7 @@ export class StaleFlows {
    * Schedules a cleanup in the background; call after the rules are updated. `left` lists the removed TCP endpoints.
    */
   end(fronts: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
-    for (const front of fronts) if (front.protocol === 'UDP') this.#waiting.set(frontKey(front), front);
+    for (const front of fronts) if (front.protocol === 'UDP') this.#waiting.set(frontendKey(front), front);
     if (this.#waiting.size > 0 && !this.#isWorking) void this.#work();
     const untilMs = this.clock.monotonic() + LEFT_MS;
     const known = left.filter(({ address }) => !address.includes(':'));
@@ -98,5 +98,5 @@ export async function endStaleFlows(
   if (left.length > 0) lines.push(['left', ...left].join(' '));
   return lines.length === 0
     ? 0
-    : Number(await runProgram('perl', ['-e', sources['delete-stale-flows.pl']], `${lines.join('\n')}\n`));
+    : Number(await runExecutable('perl', ['-e', sources['delete-stale-flows.pl']], `${lines.join('\n')}\n`));
 }

@@ -13,7 +13,7 @@ import type { RootWork } from '../../root-work/root-tasks.js';
 import type { FsGroup } from '../fs-group.js';
 import { isMounted } from '../mounts.js';
 import { VolumeError } from '../pod-volumes.js';
-import { toldIfSlow } from '../slow-ownership.js';
+import { reportIfSlow } from '../slow-ownership.js';
 import type { CsiDriver } from './csi-driver.js';
 import { expandVolume, nodeCapabilities, publishVolume, unpublishVolume } from './csi-messages.js';
 import { publishRequest } from './csi-requests.js';
@@ -23,7 +23,7 @@ import { type VolumeIdentity, volumeIdentityOf, StagedVolumes } from './staged-v
 import { volumeContext } from './volume-context.js';
 import { KeyedMutex } from '../../keyed-mutex.js';
 
-export interface CsiVolumesParts {
+export interface CsiVolumesDependencies {
   /** The kubelet directory. */
   readonly root: string;
   /** Throws VolumeError if the driver is not registered. */
@@ -57,7 +57,7 @@ export class CsiVolumes {
   /** Unique volume names by mount directory. */
   readonly #inUse = new Map<string, string>();
 
-  constructor(private readonly parts: CsiVolumesParts) {
+  constructor(private readonly parts: CsiVolumesDependencies) {
     this.#records = new MountRecords(parts.root);
     this.#staged = new StagedVolumes(parts.root, parts.bootId, this.#records);
   }
@@ -100,7 +100,7 @@ export class CsiVolumes {
         !driver.can.has(nodeCapabilities.setGroup) &&
         shouldApplyFsGroup(volume, facts.driver?.fsGroupPolicy)
       )
-        await toldIfSlow(this.parts.asRoot({ kind: 'group', path: target, group }), this.parts.clock, () =>
+        await reportIfSlow(this.parts.asRoot({ kind: 'group', path: target, group }), this.parts.clock, () =>
           sources.ownershipIsSlow(),
         );
       await this.#records.write(place, { ...record, doneIn: this.parts.bootId });

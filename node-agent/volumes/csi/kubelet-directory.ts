@@ -14,7 +14,7 @@ import { namesIn, CSI_DIRECTORY } from './mount-records.js';
 
 const run = promisify(execFile);
 
-export const kubeletFolder = '/var/lib/kubelet';
+export const kubeletDirectory = '/var/lib/kubelet';
 
 /** The marker file that names the owning cluster. */
 const OWNER = '.troupe';
@@ -55,7 +55,7 @@ export async function claimKubeletDirectory(root: string, dataFolder: string): P
  * Prepares the directory for adding pod directories, which every cluster on the machine may do. Throws if a kubelet
  * owns it, because the kubelet would delete the volumes of pods that it does not know.
  */
-export async function joinKubeletFolder(root: string, dataFolder: string): Promise<void> {
+export async function joinKubeletDirectory(root: string, dataFolder: string): Promise<void> {
   if ((await ownerOf(root)) === undefined)
     throw new Error((await findOwnerConflict(root, dataFolder)) ?? `${root} is not set up`);
   await share(root);

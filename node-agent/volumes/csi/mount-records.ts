@@ -5,7 +5,7 @@
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { writeFileAtomic, temporaryName } from '../../../runtime/process/atomic-file.js';
-import { makeFolder } from '../../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../../runtime/process/make-directory.js';
 
 const FILE = 'vol_data.json';
 export const CSI_DIRECTORY = 'kubernetes.io~csi';
@@ -47,7 +47,7 @@ export class MountRecords {
   }
 
   async write(place: string, record: MountRecord): Promise<void> {
-    makeFolder(place, 0o750);
+    ensureDirectory(place, 0o750);
     await writeFileAtomic(join(place, FILE), JSON.stringify(record), 0o600);
   }
 

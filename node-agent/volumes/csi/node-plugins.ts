@@ -8,12 +8,12 @@ import type { NodeUpProtocol } from '../../../schemas/messages/node-link.js';
 import type { RootWork } from '../../root-work/root-tasks.js';
 import type { DevicePlugins } from '../../devices/device-plugins.js';
 import type { CsiVolumes } from './csi-volumes.js';
-import { isOwnedBy, kubeletFolder } from './kubelet-directory.js';
+import { isOwnedBy, kubeletDirectory } from './kubelet-directory.js';
 import type { OpenPlugins } from './open-plugins.js';
 
 export type DriverReport = Parameters<NodeUpProtocol['storageDrivers']>[0];
 
-export interface NodePluginsParts {
+export interface NodePluginsDependencies {
   /** The cluster's data directory, which identifies the owner of the kubelet directory. */
   readonly dataFolder: string;
   /** Defaults to the kubelet directory. */
@@ -32,8 +32,8 @@ export class NodePlugins {
   #open: OpenPlugins | undefined;
   #lastError = '';
 
-  constructor(private readonly parts: NodePluginsParts) {
-    this.#root = parts.root ?? kubeletFolder;
+  constructor(private readonly parts: NodePluginsDependencies) {
+    this.#root = parts.root ?? kubeletDirectory;
   }
 
   /** Resumes the plugins if an earlier agent claimed the kubelet directory. */

@@ -4,7 +4,7 @@ import { DevicePlugins } from '../../devices/device-plugins.js';
 import { CsiDrivers } from './csi-drivers.js';
 import { CsiVolumes } from './csi-volumes.js';
 import { claimKubeletDirectory } from './kubelet-directory.js';
-import type { NodePluginsParts } from './node-plugins.js';
+import type { NodePluginsDependencies } from './node-plugins.js';
 import { PluginRegistry } from './plugin-registry.js';
 
 export class OpenPlugins {
@@ -16,7 +16,7 @@ export class OpenPlugins {
   ) {}
 
   /** Existing plugins register shortly afterwards. Throws if the directory cannot be claimed. */
-  static async open(root: string, parts: NodePluginsParts): Promise<OpenPlugins> {
+  static async open(root: string, parts: NodePluginsDependencies): Promise<OpenPlugins> {
     const { clock, logger, asRoot, bootId, tell, dataFolder } = parts;
     await claimKubeletDirectory(root, dataFolder);
     const drivers = new CsiDrivers(clock, logger, tell);

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { programPath } from '../../../node-agent/network/machine-program.js';
+import { findExecutable } from '../../../node-agent/network/executables.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
 import type { PolicyCluster } from '../../model/policy-cluster.js';
 import {
@@ -24,7 +24,7 @@ export const NOBODY = '192.0.2.77';
 /** Undefined where the machine can. */
 export function whyNoKernel(): string | undefined {
   if (process.geteuid?.() !== 0) return 'it takes root';
-  const missing = ['nft', 'ip', 'unshare', 'perl'].filter((name) => programPath(name) === undefined);
+  const missing = ['nft', 'ip', 'unshare', 'perl'].filter((name) => findExecutable(name) === undefined);
   return missing.length > 0 ? `no ${missing.join(', ')}` : undefined;
 }
 

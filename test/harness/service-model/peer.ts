@@ -3,11 +3,11 @@ import dgram from 'node:dgram';
 import { writeFile } from 'node:fs/promises';
 import net from 'node:net';
 import { createInterface } from 'node:readline';
-import { runProgram } from '../../../node-agent/network/machine-program.js';
+import { runExecutable } from '../../../node-agent/network/executables.js';
 import { NftPolicyRules } from '../../../node-agent/network/policies/nft-policy-rules.js';
 import { openIpvs } from '../../../node-agent/network/services/ipvs/open-ipvs.js';
 import { NftServiceRules } from '../../../node-agent/network/services/nft-service-rules.js';
-import type { PodsPlace, TablePlace } from '../../../node-agent/network/services/rule-table.js';
+import type { PodNetworkConfig, RuleTableConfig } from '../../../node-agent/network/services/rule-table.js';
 import type { ServiceDriver } from '../../../node-agent/network/services/service-driver.js';
 import type { ServiceRules } from '../../../node-agent/network/services/service-rules.js';
 import { endStaleFlows } from '../../../node-agent/network/services/stale-flows.js';
@@ -34,13 +34,13 @@ export type Order =
   | { readonly do: 'ask by UDP'; readonly address: string; readonly port: number; readonly from: number };
 
 const driver: ServiceDriver = process.env['TROUPE_SERVICE_DRIVER'] === 'ipvs' ? 'ipvs' : 'nftables';
-const four: PodsPlace = {
+const four: PodNetworkConfig = {
   pods: '10.200.0.0/16',
   podAddresses: ['10.200.0.10'],
   services: '10.96.0.0/16',
   gateway: '10.200.0.1',
 };
-const place: TablePlace = { ...four, table: 'troupe-model', driver, six: withIpv6(four) };
+const place: RuleTableConfig = { ...four, table: 'troupe-model', driver, six: withIpv6(four) };
 const nftables = new NftServiceRules(place, new ManualClock(), silentLogger);
 let opened: Promise<ServiceRules> | undefined;
 /** Only the peer that is the node has rules. */
@@ -64,7 +64,7 @@ async function guard({ items, held }: ProductPolicies): Promise<void> {
 async function obey(order: Order): Promise<unknown> {
   switch (order.do) {
     case 'ip':
-      return runProgram('ip', ['-batch', '-'], `${order.lines.join('\n')}\n`);
+      return runExecutable('ip', ['-batch', '-'], `${order.lines.join('\n')}\n`);
     case 'forward':
       return forward();
     case 'guard':

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { parseSchedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
-import { planOf } from '../../../cli/commands/chaos/plan.js';
+import { parsePlan } from '../../../cli/commands/chaos/plan.js';
 import { parseNodeShapes } from '../../../server/node/shapes/node-shapes.js';
 import { builtInType } from '../../../schemas/encoding/body-type.js';
 import { decodeObject } from '../../../schemas/encoding/decode-object.js';
@@ -38,7 +38,7 @@ const readers: Readonly<Record<string, readonly [text: string, read: (bytes: Uin
   'a manifest': [configMap, readDocuments],
   'a request body': [configMap, yaml],
   'a file of node shapes': [example('node-shapes.yaml'), parseNodeShapes],
-  'a chaos plan': [example('chaos.yaml'), planOf],
+  'a chaos plan': [example('chaos.yaml'), parsePlan],
   'a scheduler configuration': [example('scheduler.yaml'), (bytes) => parseSchedulerConfiguration(readSettings(bytes))],
 };
 

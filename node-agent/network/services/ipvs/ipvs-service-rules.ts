@@ -6,8 +6,8 @@
  */
 import { readFile } from 'node:fs/promises';
 import type { Frontend } from '../../../../networking/services/frontends.js';
-import { runProgram } from '../../machine-program.js';
-import { frontKey } from '../front-elements.js';
+import { runExecutable } from '../../executables.js';
+import { frontendKey } from '../frontend-elements.js';
 import { digitOf } from '../rule-families.js';
 import type { ServiceRules } from '../service-rules.js';
 import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } from './virtual-servers.js';
@@ -40,7 +40,7 @@ export class IpvsServiceRules implements ServiceRules {
   async change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
     await this.#lead(this.#note(fronts)).catch(() => this.#leadAll());
     await this.refusing.change(fronts, gone);
-    for (const front of gone) this.#fronts.delete(frontKey(front));
+    for (const front of gone) this.#fronts.delete(frontendKey(front));
     await this.#remove(gone.filter(isLed).map(serverName));
   }
 
@@ -65,7 +65,7 @@ export class IpvsServiceRules implements ServiceRules {
   /** Records and returns the IPv4 frontends. The nftables rules handle IPv6. */
   #note(fronts: readonly Frontend[]): readonly Frontend[] {
     const known = fronts.filter(isLed);
-    for (const front of known) this.#fronts.set(frontKey(front), front);
+    for (const front of known) this.#fronts.set(frontendKey(front), front);
     return known;
   }
 
@@ -96,7 +96,7 @@ const isLed = ({ address }: Frontend): boolean => digitOf(address) === 4;
 
 /** Returns the names of the virtual servers that this table sends traffic to, or none if the table does not exist. */
 export async function servedBy(table: string): Promise<readonly string[]> {
-  const text = await runProgram('nft', ['list', 'set', 'inet', table, 'served4']).catch(() => '');
+  const text = await runExecutable('nft', ['list', 'set', 'inet', table, 'served4']).catch(() => '');
   return Array.from(text.matchAll(/(\d[\d.]+) \. (\w+) \. (\d+)/g), ([, address, protocol, port]) => {
     const known = protocol === 'udp' ? 'UDP' : protocol === 'sctp' ? 'SCTP' : 'TCP';
     return serverName({ address: address!, protocol: known, port: Number(port) });
@@ -116,6 +116,6 @@ export const loadedServers = async (): Promise<Map<string, VirtualServer>> =>
 /** `ipvsadm --restore` skips failing lines and still exits with 0, so any output is treated as a failure. */
 async function restore(lines: readonly string[]): Promise<void> {
   if (lines.length === 0) return;
-  const said = await runProgram('sh', ['-c', 'exec ipvsadm --restore 2>&1'], `${lines.join('\n')}\n`);
+  const said = await runExecutable('sh', ['-c', 'exec ipvsadm --restore 2>&1'], `${lines.join('\n')}\n`);
   if (said.trim()) throw new Error(`ipvsadm: ${said.trim().slice(0, 1_000)}`);
 }

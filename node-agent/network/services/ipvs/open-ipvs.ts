@@ -1,6 +1,6 @@
 /** Sets up and removes the sysctls and routing rules that IPVS needs. */
 import { access, constants, writeFile } from 'node:fs/promises';
-import { programPath, runProgram } from '../../machine-program.js';
+import { findExecutable, runExecutable } from '../../executables.js';
 import { LOCAL_MARK } from '../rule-table.js';
 import type { ServiceRules } from '../service-rules.js';
 import { IpvsServiceRules, loadedServers, removeServers, servedBy } from './ipvs-service-rules.js';
@@ -29,16 +29,16 @@ const RULES = { 83: `iif lo fwmark ${MARK} lookup main`, 84: `fwmark ${MARK} loo
  * another cluster uses IPVS.
  */
 export async function openIpvs(table: string, refusing: ServiceRules): Promise<ServiceRules> {
-  if (!programPath('ipvsadm')) throw new Error('ipvsadm missing (Debian: ipvsadm)');
+  if (!findExecutable('ipvsadm')) throw new Error('ipvsadm missing (Debian: ipvsadm)');
   if (!(await hasIpvs())) throw new Error('this kernel has no IPVS: --service-driver nftables does without');
   if ((await tablesWithIpvs()).some((other) => other !== table))
     throw new Error('another cluster of this machine has its IPVS: --service-driver nftables does without');
   for (const file of SETTINGS) await writeFile(file, '1');
-  await runProgram('ip', ['route', 'replace', 'local', 'default', 'dev', 'lo', 'table', ROUTES]);
-  const there = await runProgram('ip', ['rule', 'list']);
+  await runExecutable('ip', ['route', 'replace', 'local', 'default', 'dev', 'lo', 'table', ROUTES]);
+  const there = await runExecutable('ip', ['rule', 'list']);
   for (const [priority, rule] of Object.entries(RULES))
     if (!new RegExp(`^${priority}:`, 'm').test(there))
-      await runProgram('ip', ['rule', 'add', 'priority', priority, ...rule.split(' ')]);
+      await runExecutable('ip', ['rule', 'add', 'priority', priority, ...rule.split(' ')]);
   return new IpvsServiceRules(table, refusing);
 }
 
@@ -57,7 +57,7 @@ export async function isIpvsFree(): Promise<boolean> {
 
 /** Returns the tables of the clusters that use IPVS, even if they have no Services. */
 async function tablesWithIpvs(): Promise<readonly string[]> {
-  const tables = (await runProgram('nft', ['list', 'chains', 'inet'])).split(/^table inet /m);
+  const tables = (await runExecutable('nft', ['list', 'chains', 'inet'])).split(/^table inet /m);
   return tables.flatMap((text) => (text.includes('\tchain lead_pre {') && /^troupe-\S+/.exec(text)?.[0]) || []);
 }
 
@@ -66,6 +66,6 @@ export async function leaveIpvs(table: string): Promise<void> {
   if (!(await tablesWithIpvs()).includes(table)) return;
   await removeServers(await servedBy(table));
   for (const priority of Object.keys(RULES))
-    await runProgram('ip', ['rule', 'del', 'priority', priority]).catch(() => undefined);
-  await runProgram('ip', ['route', 'flush', 'table', ROUTES]).catch(() => undefined);
+    await runExecutable('ip', ['rule', 'del', 'priority', priority]).catch(() => undefined);
+  await runExecutable('ip', ['route', 'flush', 'table', ROUTES]).catch(() => undefined);
 }

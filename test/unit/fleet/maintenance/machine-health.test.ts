@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { fleetPorts } from '../../../../fleet/install/init.js';
 import { machineProblems } from '../../../../fleet/maintenance/machine-health.js';
-import { readTold, STARTING, ToldFile } from '../../../../fleet/state/told.js';
+import { readProcessStatus, STARTING, ProcessStatusFile } from '../../../../fleet/state/process-status.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 test('a process that is restarted is not ready until it says so again, and its error is reported', (t) => {
@@ -21,13 +21,13 @@ test('a process that is restarted is not ready until it says so again, and its e
     ports: fleetPorts,
     data,
   };
-  const told = new ToldFile(data);
+  const told = new ProcessStatusFile(data);
   told.hear('node: Node m2 of cluster c ready after 1 s.');
   t.deepEqual(machineProblems(worker), []);
   told.hear(`node: ${STARTING}`);
   told.hear('node: troupe: no Docker');
   t.deepEqual(machineProblems(worker), ['the node process is not ready: troupe: no Docker']);
-  t.deepEqual(readTold(data).failed, { node: 'no Docker' });
+  t.deepEqual(readProcessStatus(data).failed, { node: 'no Docker' });
   told.hear(`node: ${STARTING}`);
-  t.deepEqual(readTold(data).failed, {});
+  t.deepEqual(readProcessStatus(data).failed, {});
 });

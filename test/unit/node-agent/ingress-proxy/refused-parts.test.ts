@@ -1,7 +1,7 @@
 import test from 'ava';
 import { compileTable } from '../../../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import { CONFIG_FILE, textsOf } from '../../../../node-agent/ingress-proxy/haproxy/proxy-files.js';
-import { RefusedParts } from '../../../../node-agent/ingress-proxy/haproxy/refused-parts.js';
+import { RejectedEntries } from '../../../../node-agent/ingress-proxy/haproxy/rejected-entries.js';
 import type { ProxyRule, RoutingTable } from '../../../../networking/proxy/routing-table.js';
 
 const ruleOf = (id: string, regex: string): ProxyRule => ({
@@ -47,7 +47,7 @@ function alertFor(config: string, rule: string, words = 'missing closing parenth
 test('all rules that one check complains of are left out at once, and only they', (t) => {
   const table = tableOf([ruleOf('good', '/a'), ruleOf('bad', '/('), ruleOf('worse', '/[')]);
   const config = configOf(table);
-  const parts = new RefusedParts();
+  const parts = new RejectedEntries();
   const message = [
     '[NOTICE]   (7) : haproxy version is 3.0',
     alertFor(config, 'good').replace('ALERT', 'WARNING'),
@@ -66,7 +66,7 @@ test('a rule stays refused while pods come and go, and is tried again when it is
   const rules = [ruleOf('bad', '/('), ruleOf('worse', '/[')];
   const table = tableOf(rules);
   const config = configOf(table);
-  const parts = new RefusedParts();
+  const parts = new RejectedEntries();
   parts.note(`${alertFor(config, 'bad')}\n${alertFor(config, 'worse')}`, config, table);
   parts.forgetChanged(tableOf(rules, 3));
   t.is(parts.sources.length, 2);
@@ -80,7 +80,7 @@ test('a refused certificate is left out until it has gone', (t) => {
   const table = tableOf([]);
   const config = configOf(table);
   const line = config.split('\n').findIndex((text) => text.includes('crt-list')) + 1;
-  const parts = new RefusedParts();
+  const parts = new RejectedEntries();
   const message = `[ALERT]    (7) : config : parsing [${CONFIG_FILE}:${line}] : 'bind' : unable to load\n  SSL Context 'weak.pem': ee key too small`;
   t.true(parts.note(message, config, table));
   t.deepEqual(parts.sources, ['certificate of a.example']);

@@ -1,19 +1,19 @@
 import test from 'ava';
-import { toldIfSlow } from '../../../../node-agent/volumes/slow-ownership.js';
+import { reportIfSlow } from '../../../../node-agent/volumes/slow-ownership.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 test('a change of owners is told once it takes half a minute, and not after its end', async (t) => {
   const clock = new ManualClock();
   let told = 0;
   const { promise, resolve } = Promise.withResolvers<void>();
-  const changed = toldIfSlow(promise, clock, () => told++);
+  const changed = reportIfSlow(promise, clock, () => told++);
   await clock.advance(29_000);
   t.is(told, 0);
   await clock.advance(100_000);
   t.is(told, 1);
   resolve();
   await changed;
-  await toldIfSlow(Promise.resolve(), clock, () => told++);
+  await reportIfSlow(Promise.resolve(), clock, () => told++);
   await clock.advance(100_000);
   t.is(told, 1);
 });

@@ -2,22 +2,22 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { makeFolder } from '../../../../runtime/process/make-directory.js';
+import { ensureDirectory } from '../../../../runtime/process/make-directory.js';
 
 test('a folder is made with those above it, once, and with the mode that was asked for', (t) => {
   const root = mkdtempSync(path.join(tmpdir(), 'troupe-make-folder-'));
   t.teardown(() => rmSync(root, { recursive: true, force: true }));
   const folder = path.join(root, 'a', 'b');
-  t.true(makeFolder(folder, 0o700));
-  t.false(makeFolder(folder, 0o700));
+  t.true(ensureDirectory(folder, 0o700));
+  t.false(ensureDirectory(folder, 0o700));
   for (const made of [folder, path.dirname(folder)]) t.is(statSync(made).mode & 0o777, 0o700);
   const file = path.join(root, 'file');
   writeFileSync(file, '');
-  t.throws(() => makeFolder(file), { code: 'EEXIST' });
-  t.throws(() => makeFolder(path.join(file, 'below')), { code: 'EEXIST', message: new RegExp(`'${file}'$`) });
+  t.throws(() => ensureDirectory(file), { code: 'EEXIST' });
+  t.throws(() => ensureDirectory(path.join(file, 'below')), { code: 'EEXIST', message: new RegExp(`'${file}'$`) });
 });
 
 test('a file system that takes no folders is an error, not an endless attempt', (t) => {
-  t.throws(() => makeFolder('/proc/troupe/data'), { message: 'cannot create directories in /proc' });
+  t.throws(() => ensureDirectory('/proc/troupe/data'), { message: 'cannot create directories in /proc' });
   t.false(existsSync('/proc/troupe'));
 });

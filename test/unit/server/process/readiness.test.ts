@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { readTold, STARTING, ToldFile } from '../../../../fleet/state/told.js';
+import { readProcessStatus, STARTING, ProcessStatusFile } from '../../../../fleet/state/process-status.js';
 import { isReadyNotification, READY_FD_VARIABLE, takeReadinessNotifier } from '../../../../server/process/readiness.js';
 
 test('a process reports readiness on the descriptor that its parent names, which its children do not learn', (t) => {
@@ -21,11 +21,11 @@ test('the supervisor records readiness from a notification, or from the line tha
   const data = mkdtempSync(path.join(tmpdir(), 'troupe-ready-'));
   t.teardown(() => rmSync(data, { recursive: true }));
   mkdirSync(path.join(data, 'machine'));
-  const status = new ToldFile(data);
+  const status = new ProcessStatusFile(data);
   status.markReady('gateway');
   status.hear('gateway: any wording');
   status.hear('host: Host a of cluster c is ready after 1.00 s.');
-  t.deepEqual(readTold(data).ready, ['gateway', 'host']);
+  t.deepEqual(readProcessStatus(data).ready, ['gateway', 'host']);
   status.hear(`gateway: ${STARTING}`);
-  t.deepEqual(readTold(data).ready, ['host']);
+  t.deepEqual(readProcessStatus(data).ready, ['host']);
 });

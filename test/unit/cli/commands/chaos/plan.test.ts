@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { actionText } from '../../../../../cli/commands/chaos/actions.js';
-import { planOf, buildSchedule } from '../../../../../cli/commands/chaos/plan.js';
+import { parsePlan, buildSchedule } from '../../../../../cli/commands/chaos/plan.js';
 import { SeededRandom } from '../../../../../server/process/seeded-random.js';
 import { root } from '../../../../harness/source-rules.js';
 
@@ -22,7 +22,7 @@ rates:
 `;
 
 test('a plan says what happens in order, and what happens by chance', (t) => {
-  const plan = planOf(whole);
+  const plan = parsePlan(whole);
   t.deepEqual([plan.seed, plan.forMs, plan.calmMs, plan.writesPerSecond], [7, 120_000, 10_000, 5]);
   t.deepEqual(
     plan.steps.map(({ afterMs, action }) => [afterMs, actionText(action)]),
@@ -38,18 +38,18 @@ test('a plan says what happens in order, and what happens by chance', (t) => {
 });
 
 test('the example is a plan', (t) => {
-  const plan = planOf(readFileSync(path.join(root, 'deploy', 'examples', 'chaos.yaml'), 'utf8'));
+  const plan = parsePlan(readFileSync(path.join(root, 'deploy', 'examples', 'chaos.yaml'), 'utf8'));
   t.deepEqual([plan.forMs, plan.steps.length, plan.rates.length], [60_000, 5, 1]);
 });
 
 test('what happens when depends on the seed alone', (t) => {
-  const scheduled = (seed: number) => buildSchedule(planOf(whole), new SeededRandom(seed));
+  const scheduled = (seed: number) => buildSchedule(parsePlan(whole), new SeededRandom(seed));
   t.deepEqual(scheduled(1), scheduled(1));
   t.notDeepEqual(scheduled(1), scheduled(2));
 });
 
 test('steps keep their times beside faults by chance, and nothing happens after the end', (t) => {
-  const schedule = buildSchedule(planOf(whole), new SeededRandom(3));
+  const schedule = buildSchedule(parsePlan(whole), new SeededRandom(3));
   const times = schedule.map(({ atMs }) => atMs);
   t.deepEqual(
     times,
@@ -66,7 +66,7 @@ test('steps keep their times beside faults by chance, and nothing happens after 
 
 test('a rate can not fill a plan without bound', (t) => {
   const schedule = buildSchedule(
-    planOf('for: 60m\nrates: [{ every: 100ms, do: kill actor x/y }]'),
+    parsePlan('for: 60m\nrates: [{ every: 100ms, do: kill actor x/y }]'),
     new SeededRandom(1),
   );
   t.is(schedule.length, 1_000);
@@ -95,6 +95,6 @@ const refusals: readonly [string, RegExp][] = [
 
 for (const [text, message] of refusals)
   test(`a plan is refused in one line that says why: ${text}`, (t) => {
-    const error = t.throws(() => planOf(text), { name: 'ChaosError', message });
+    const error = t.throws(() => parsePlan(text), { name: 'ChaosError', message });
     t.false(error.message.includes('\n'));
   });

@@ -1,6 +1,6 @@
 /** The commands of each change are obeyed by a model of nftables' maps, which refuses what the kernel refuses; it must lead where the front says. */
 import test from 'ava';
-import { LoadedFronts } from '../../../../../node-agent/network/services/loaded-fronts.js';
+import { LoadedFrontends } from '../../../../../node-agent/network/services/loaded-frontends.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
 import { withIpv6 } from '../../../../harness/service-model/with-ipv6.js';
 import { SeededRandom } from '../../../../simulation/world/seeded-random.js';
@@ -59,7 +59,7 @@ const front = (number: number, ends: readonly number[], affinitySeconds?: number
 
 test('after any changes each front leads exactly to its ends, and so it does when all is loaded anew', (t) => {
   const random = new SeededRandom(7);
-  const [loaded, maps] = [new LoadedFronts('t'), new Maps()];
+  const [loaded, maps] = [new LoadedFrontends('t'), new Maps()];
   const wanted = new Map<string, string[] | string>();
   const places = [0, 1, 2, 3, 4].flatMap((number) => [`10.96.0.${number}`, withIpv6(`10.96.0.${number}`)]);
   for (let step = 0; step < 2_000; step++) {
@@ -83,7 +83,7 @@ test('after any changes each front leads exactly to its ends, and so it does whe
 });
 
 test('an end that leaves a thousand others is a change of few elements', (t) => {
-  const [loaded, maps] = [new LoadedFronts('t'), new Maps()];
+  const [loaded, maps] = [new LoadedFrontends('t'), new Maps()];
   const many = Array.from({ length: 250 }, (_, i) => i);
   maps.obey(loaded.put(front(1, many)));
   t.true(
@@ -99,7 +99,7 @@ test('an end that leaves a thousand others is a change of few elements', (t) => 
 });
 
 test("the number of an end that has gone is never another's, so that its clients choose anew", (t) => {
-  const [loaded, maps] = [new LoadedFronts('t'), new Maps()];
+  const [loaded, maps] = [new LoadedFrontends('t'), new Maps()];
   const known = () => [...maps.elements.keys()].filter((key) => key.startsWith('known4')).sort();
   maps.obey(loaded.put(front(1, [1, 2], 60)));
   const [first, second] = known();

@@ -15,7 +15,7 @@ import { VolumeError, type VolumeImage } from './pod-volumes.js';
 const STUB_FILES = ['.dockerenv', 'dev/console', 'etc/hostname', 'etc/hosts', 'etc/resolv.conf', 'etc/mtab'];
 const STUB_FOLDERS = ['dev/pts', 'dev/shm', 'dev', 'etc', 'proc', 'sys'];
 
-export class ImageFolders {
+export class ImageDirectories {
   /** Keyed by directory. */
   readonly #unpacking = new Map<string, Promise<void>>();
   /** Reference counts of the directories that are about to be linked. */

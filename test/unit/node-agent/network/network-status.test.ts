@@ -1,5 +1,5 @@
 import test from 'ava';
-import { toldRoutes } from '../../../../node-agent/network/told-network.js';
+import { getRouteStatus } from '../../../../node-agent/network/network-status.js';
 import { parseIpRange } from '../../../../schemas/go/ip-address.js';
 
 const route = (range: string, device: string) => ({ range: parseIpRange(range)!, device });
@@ -14,7 +14,7 @@ test("a node tells of the ways to Services and to other machines' pods, and coun
     route('192.0.2.0/24', 'eth0'),
   ];
   const ranges = { pods: '10.214.140.0/24', services: '10.96.0.0/12', elsewhere: new Set(['10.214.141.0/24']) };
-  t.deepEqual(toldRoutes(routes, ranges), {
+  t.deepEqual(getRouteStatus(routes, ranges), {
     routes: [
       { to: '10.96.0.0/12', device: 'lo' },
       { to: '10.214.141.0/24', device: 'eth0' },

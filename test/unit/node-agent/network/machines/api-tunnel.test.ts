@@ -1,9 +1,9 @@
 import test from 'ava';
-import { ApiDoor } from '../../../../../node-agent/network/machines/api-door.js';
+import { ApiTunnel } from '../../../../../node-agent/network/machines/api-tunnel.js';
 import { SystemRandom } from '../../../../../runtime/process/random.js';
 
 test('pods have a door to the API whatever listens on their machine, which may be a gateway on the usual port', async (t) => {
-  const doors = [1, 2].map(() => new ApiDoor(new SystemRandom(), () => Promise.resolve()));
+  const doors = [1, 2].map(() => new ApiTunnel(new SystemRandom(), () => Promise.resolve()));
   t.teardown(() => doors.forEach((door) => door.close()));
   const ports = await Promise.all(doors.map((door) => door.open('127.0.0.1')));
   t.is(new Set(ports).size, 2);

@@ -4,7 +4,7 @@ import type { sources } from './lua/sources.mjs';
 
 export type ScriptName = keyof typeof sources;
 
-export class SharedParts {
+export class SharedSections {
   readonly maps = new Map<string, ReadonlyMap<string, string>>();
   /** By their first line. */
   readonly sections = new Map<string, readonly string[]>();

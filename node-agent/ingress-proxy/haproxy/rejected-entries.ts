@@ -15,7 +15,7 @@ interface Refused {
 
 const HOLDERS_MAX = 5;
 
-export class RefusedParts {
+export class RejectedEntries {
   /** Keyed by rule or certificate id. */
   readonly #parts = new Map<string, Refused>();
 

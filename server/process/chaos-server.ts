@@ -24,7 +24,7 @@ const replyGraceMs = 100;
 type Identity = Pick<ProcessReport, 'role' | 'name'>;
 type Methods = Readonly<Record<string, (message: unknown) => unknown>>;
 
-export class ChaosDoor {
+export class ChaosServer {
   /** A bus that applies the injected faults. The rest of the process must use it instead of the real one. */
   readonly bus: Bus;
   readonly #faults: ChaosFaults;

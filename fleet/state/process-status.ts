@@ -6,7 +6,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 
-export interface Told {
+export interface ProcessStatus {
   readonly ready: readonly string[];
   /** The last output line of each process. */
   readonly last: Readonly<Record<string, string>>;
@@ -25,8 +25,8 @@ const releasedReadyLine = / ready after /;
 
 const fileIn = (data: string): string => path.join(data, 'machine', 'told.json');
 
-export class ToldFile {
-  #told: Told = { ready: [], last: {} };
+export class ProcessStatusFile {
+  #status: ProcessStatus = { ready: [], last: {} };
 
   constructor(private readonly data: string) {
     this.#write();
@@ -36,28 +36,28 @@ export class ToldFile {
   hear(line: string): void {
     const [, program = '', words = ''] = saying.exec(line) ?? [];
     if (program === '') return;
-    const { ready, last, failed = {} } = this.#told;
+    const { ready, last, failed = {} } = this.#status;
     const others = ready.filter((name) => name !== program);
     const { [program]: _, ...failedOthers } = failed;
     const [, error] = /^(?:troupe|error): (.*)/.exec(words) ?? [];
     const heard = { ...last, [program]: words };
-    if (words === STARTING) this.#told = { ready: others, last, failed: failedOthers };
-    else this.#told = { ready, last: heard, failed: error === undefined ? failed : { ...failed, [program]: error } };
+    if (words === STARTING) this.#status = { ready: others, last, failed: failedOthers };
+    else this.#status = { ready, last: heard, failed: error === undefined ? failed : { ...failed, [program]: error } };
     if (releasedReadyLine.test(words)) this.markReady(program);
     else this.#write();
   }
 
   /** Records a process's readiness notification. */
   markReady(name: string): void {
-    const { ready, last, failed = {} } = this.#told;
+    const { ready, last, failed = {} } = this.#status;
     const { [name]: _, ...failedOthers } = failed;
-    this.#told = { ready: [...ready.filter((other) => other !== name), name], last, failed: failedOthers };
+    this.#status = { ready: [...ready.filter((other) => other !== name), name], last, failed: failedOthers };
     this.#write();
   }
 
   #write(): void {
     try {
-      writeFileAtomicSync(fileIn(this.data), JSON.stringify(this.#told), 0o600);
+      writeFileAtomicSync(fileIn(this.data), JSON.stringify(this.#status), 0o600);
     } catch {
       // A full disk must not stop any process.
     }
@@ -65,9 +65,9 @@ export class ToldFile {
 }
 
 /** Clears the recorded status. Call before the processes are restarted. */
-export const forgetTold = (data: string): void => rmSync(fileIn(data), { force: true });
+export const clearProcessStatus = (data: string): void => rmSync(fileIn(data), { force: true });
 
-export function readTold(data: string): Told {
+export function readProcessStatus(data: string): ProcessStatus {
   const file = fileIn(data);
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : { ready: [], last: {} };
 }

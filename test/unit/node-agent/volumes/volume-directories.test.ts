@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { performRootTask } from '../../../../node-agent/root-work/root-tasks.js';
-import { ownersOf, VolumeFolders } from '../../../../node-agent/volumes/volume-folders.js';
+import { ownersOf, VolumeDirectories } from '../../../../node-agent/volumes/volume-directories.js';
 
 const folder = { namespace: 'shop', claim: 'data-db-0', volume: 'pvc-1' };
 
@@ -14,7 +14,7 @@ async function aDisk(t: ExecutionContext): Promise<string> {
 }
 
 test('anybody may write into a new folder, and one that is there keeps its mode and its files', async (t) => {
-  const folders = new VolumeFolders(await aDisk(t), performRootTask);
+  const folders = new VolumeDirectories(await aDisk(t), performRootTask);
   const path = await folders.make(folder);
   t.is((await stat(path)).mode & 0o7777, 0o777);
   await writeFile(join(path, 'log'), 'kept');
@@ -27,7 +27,7 @@ test('anybody may write into a new folder, and one that is there keeps its mode 
 test('a folder is deleted once, however many ask, and what is gone is gone', async (t) => {
   const root = await aDisk(t);
   let removals = 0;
-  const folders = new VolumeFolders(root, (task) => {
+  const folders = new VolumeDirectories(root, (task) => {
     removals++;
     return performRootTask(task);
   });
@@ -41,7 +41,7 @@ test('a folder is deleted once, however many ask, and what is gone is gone', asy
 
 test('folders say whose they are, however long the names, and no name leads elsewhere', async (t) => {
   const root = await aDisk(t);
-  const folders = new VolumeFolders(root, performRootTask);
+  const folders = new VolumeDirectories(root, performRootTask);
   await folders.make(folder);
   await folders.make({ ...folder, claim: 'x'.repeat(253), volume: 'pvc-2' });
   const owners = ownersOf(await readdir(root)).toSorted();

@@ -8,7 +8,7 @@ const ANSWER_MS = 1_000;
 const ENDS_MAX = 20;
 
 /** Probes only TCP, because UDP gives no sign of whether a packet was received. */
-export function triedEnds(fronts: readonly Frontend[]): Promise<ProbedEndpoint[]> {
+export function probeEndpoints(fronts: readonly Frontend[]): Promise<ProbedEndpoint[]> {
   const all = fronts.filter(({ protocol }) => protocol === 'TCP').flatMap((front) => [...front.ends]);
   const ends = new Map(all.map((end) => [`${end.address} ${end.port}`, end]));
   return Promise.all([...ends.values()].slice(0, ENDS_MAX).map(tried));

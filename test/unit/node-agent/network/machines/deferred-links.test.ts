@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { PodInterfaces } from '../../../../../node-agent/containers/pod-interfaces.js';
-import { LateLinks } from '../../../../../node-agent/network/machines/late-links.js';
+import { DeferredLinks } from '../../../../../node-agent/network/machines/deferred-links.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 
 const linksWith = (address: string) => {
@@ -17,7 +17,7 @@ const linksWith = (address: string) => {
 };
 
 test('a pod waits until the machine has a range, whose links hear of pods that were there before', async (t) => {
-  const late = new LateLinks(new ManualClock(), () => t.fail());
+  const late = new DeferredLinks(new ManualClock(), () => t.fail());
   late.hold('old', '172.17.0.2');
   late.hold('gone', '172.17.0.3');
   late.release('gone');
@@ -31,7 +31,7 @@ test('a pod waits until the machine has a range, whose links hear of pods that w
 test('where no range comes pods get the network of Docker, which is said once, and addresses as soon as there are some', async (t) => {
   const clock = new ManualClock();
   let said = 0;
-  const late = new LateLinks(clock, () => void said++);
+  const late = new DeferredLinks(clock, () => void said++);
   const waiting = late.take();
   await clock.advance(20_000);
   t.is(await waiting, undefined);

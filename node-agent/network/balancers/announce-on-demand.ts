@@ -1,8 +1,8 @@
 /** Loads the announcer of load balancer addresses once a Service needs it. Most clusters have no such addresses. */
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
-import type { AnnouncingParts } from './announced-addresses.js';
+import type { AnnouncerDependencies } from './announced-addresses.js';
 
-export function announceWhenAsked(parts: AnnouncingParts): void {
+export function announceOnDemand(parts: AnnouncerDependencies): void {
   const services = parts.feeds.hear(serviceFeed);
   let isAsked = false;
   const look = () => {

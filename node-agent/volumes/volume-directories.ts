@@ -19,7 +19,7 @@ const MODE = 0o777;
 /** File systems with encrypted names limit them to 143 characters. */
 const OWNER_CHARACTERS_MAX = 90;
 
-export class VolumeFolders {
+export class VolumeDirectories {
   /** Removals in progress, by path. */
   readonly #removals = new Map<string, Promise<void>>();
 

@@ -4,8 +4,8 @@
  */
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { changeCommands } from './element-changes.js';
-import { type Elements, elementsOf, frontKey, chainsOf } from './front-elements.js';
-import { endText, inSlotsOf } from './kept-slots.js';
+import { type Elements, elementsOf, frontendKey, chainsOf } from './frontend-elements.js';
+import { endText, inSlotsOf } from './stable-slots.js';
 import { type PickChain, rulesOf } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -18,7 +18,7 @@ const NONE: EndNumbers = new Map();
 /** The number of frontends rendered per batch. Rendering all at once would double the memory use. */
 const FRONTS_AT_ONCE = 250;
 
-export class LoadedFronts {
+export class LoadedFrontends {
   /** The frontends, with their endpoints in slot order. */
   readonly #fronts = new Map<string, Frontend>();
   /** Only for frontends with session affinity. */
@@ -33,14 +33,14 @@ export class LoadedFronts {
 
   /** Returns the commands that add or update a frontend. */
   put(front: Frontend): string[] {
-    const key = frontKey(front);
+    const key = frontendKey(front);
     const before = this.#elementsOf(key);
     const placed = this.#place(key, front);
     return [...this.#newChains(placed), ...changeCommands(this.table, before, this.#elementsOf(key))];
   }
 
   drop(front: Frontend): string[] {
-    const key = frontKey(front);
+    const key = frontendKey(front);
     const before = this.#elementsOf(key);
     this.#fronts.delete(key);
     this.#numbers.delete(key);
@@ -51,7 +51,7 @@ export class LoadedFronts {
   replace(fronts: readonly Frontend[]): void {
     this.#fronts.clear();
     this.#numbers.clear();
-    for (const front of fronts) this.#place(frontKey(front), front);
+    for (const front of fronts) this.#place(frontendKey(front), front);
   }
 
   /** Yields the commands that fill an empty table. */

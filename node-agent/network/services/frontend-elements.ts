@@ -1,7 +1,7 @@
 /** Computes a frontend's elements in the maps of the rule table. Pure. */
 import { containsIp, type IpRange, ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
-import { endText } from './kept-slots.js';
+import { endText } from './stable-slots.js';
 import type { PickChain } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -12,7 +12,7 @@ const protocols = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
 /** `map key` → value, in nftables syntax. The value is '' for set elements. */
 export type Elements = ReadonlyMap<string, string>;
 
-export const frontKey = ({ address, protocol, port }: Pick<Frontend, 'address' | 'protocol' | 'port'>): string =>
+export const frontendKey = ({ address, protocol, port }: Pick<Frontend, 'address' | 'protocol' | 'port'>): string =>
   `${address} . ${protocols[protocol]} . ${port}`;
 
 /**
@@ -21,7 +21,7 @@ export const frontKey = ({ address, protocol, port }: Pick<Frontend, 'address' |
  */
 export function elementsOf(front: Frontend, driver: ServiceDriver, numberOf: (end: string) => number): Elements {
   const { ends, endsFromInside = [], affinitySeconds = 0, whenEmpty, sources = [] } = front;
-  const [key, digit] = [frontKey(front), digitOf(front.address)];
+  const [key, digit] = [frontendKey(front), digitOf(front.address)];
   const elements = new Map<string, string>();
   for (const [map, chain] of chainsOf(front, driver)) elements.set(`${map} ${key}`, `goto ${chain}`);
   if (ends.length === 0) elements.set(`empty${digit} ${key}`, whenEmpty === 'drop' ? 'drop' : 'goto refuse');

@@ -12,7 +12,7 @@ import type { PodInterfaces } from '../../containers/pod-interfaces.js';
  */
 const WAIT_MS = 20_000;
 
-export class LateLinks implements PodInterfaces {
+export class DeferredLinks implements PodInterfaces {
   #links: PodInterfaces | undefined;
   #arrival = Promise.withResolvers<void>();
   #waited: Promise<void> | undefined;

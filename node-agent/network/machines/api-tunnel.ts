@@ -11,7 +11,7 @@ import { forward } from '../../containers/docker/port-forward.js';
 /** The limit for all pods of the machine together. */
 const CONNECTIONS_MAX = 1_024;
 
-export class ApiDoor {
+export class ApiTunnel {
   /** Connections that are still waiting for a gateway. */
   readonly #waiting = new Map<string, Socket>();
   #server: Server | undefined;

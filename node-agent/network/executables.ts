@@ -12,14 +12,14 @@ const DEADLINE_MS = 20_000;
 const OUTPUT_BYTES_MAX = 16 * 1_024 * 1_024;
 
 /** Returns an executable's absolute path, or undefined if it is not installed. */
-export const programPath = (name: string): string | undefined =>
+export const findExecutable = (name: string): string | undefined =>
   FOLDERS.map((folder) => path.join(folder, name)).find((file) => existsSync(file));
 
 /**
  * Runs an executable and resolves with its stdout. Pass long `input` as an iterable, which is consumed as the process
  * reads it. Rejects with the process's stderr (in the C locale); `code` is ENOENT if the executable is not installed.
  */
-export function runProgram(
+export function runExecutable(
   name: string,
   args: readonly string[],
   input: string | Iterable<string> = '',
@@ -27,7 +27,7 @@ export function runProgram(
   return new Promise((resolve, reject) => {
     const env = { ...process.env, LC_ALL: 'C' };
     const options = { timeout: DEADLINE_MS, maxBuffer: OUTPUT_BYTES_MAX, env };
-    const child = execFile(programPath(name) ?? name, args, options, (error, stdout, stderr) => {
+    const child = execFile(findExecutable(name) ?? name, args, options, (error, stdout, stderr) => {
       if (error) reject(Object.assign(new Error(`${name}: ${stderr.trim() || error.message}`), { code: error.code }));
       else resolve(stdout);
     });
@@ -38,4 +38,4 @@ export function runProgram(
 }
 
 export const hasTable = async (table: string): Promise<boolean> =>
-  (await runProgram('nft', ['list', 'tables'])).split('\n').includes(`table inet ${table}`);
+  (await runExecutable('nft', ['list', 'tables'])).split('\n').includes(`table inet ${table}`);

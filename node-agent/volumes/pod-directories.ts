@@ -12,7 +12,7 @@ import { VolumeError } from './pod-volumes.js';
  */
 export const VOLUME_MODE = 0o777;
 
-export class PodFolders {
+export class PodDirectories {
   constructor(private readonly root: string) {}
 
   of(podUid: string): string {

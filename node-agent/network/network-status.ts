@@ -11,9 +11,9 @@ import {
 } from '../../networking/services/network-status.js';
 import { type MachineRoute, routes6Of, routesOf } from './machine-routes.js';
 import type { ServiceDriver } from './services/service-driver.js';
-import { triedEnds } from './tried-ends.js';
+import { probeEndpoints } from './probe-endpoints.js';
 
-export interface TellingParts extends NodeNetworkContext {
+export interface NetworkStatusSources extends NodeNetworkContext {
   readonly table: string;
   readonly driver: ServiceDriver;
   readonly pods: string;
@@ -26,7 +26,7 @@ export interface TellingParts extends NodeNetworkContext {
   readonly changedMs?: number | undefined;
 }
 
-export async function toldNetwork(question: NetworkQuery, parts: TellingParts): Promise<NetworkStatus> {
+export async function getNetworkStatus(question: NetworkQuery, parts: NetworkStatusSources): Promise<NetworkStatus> {
   const { node, zone, addresses, pods, services, taken, claims, problem, changedMs, table, driver } = parts;
   const all = [...claims.all()];
   const wanted = all.filter(({ service }) => isAskedFor(service, question));
@@ -43,20 +43,20 @@ export async function toldNetwork(question: NetworkQuery, parts: TellingParts): 
     addresses,
     pods,
     services,
-    ...toldRoutes(routes, parts),
+    ...getRouteStatus(routes, parts),
     problem,
     changedAt: changedMs === undefined ? undefined : formatTime(changedMs),
     taken,
     fronts: wanted.slice(0, reportedFrontendsMax),
     frontsInAll: all.length,
-    ...(question.service && { tried: await triedEnds(wanted.map(({ front }) => front)) }),
+    ...(question.service && { tried: await probeEndpoints(wanted.map(({ front }) => front)) }),
   };
 }
 
 /** Reports the routes to Services and remote pods. The host routes of local pods are only counted. */
-export function toldRoutes(
+export function getRouteStatus(
   routes: readonly MachineRoute[],
-  { pods, services, elsewhere }: Pick<TellingParts, 'pods' | 'services' | 'elsewhere'>,
+  { pods, services, elsewhere }: Pick<NetworkStatusSources, 'pods' | 'services' | 'elsewhere'>,
 ): Pick<NetworkStatus, 'routes' | 'joinedPods'> {
   const [own, others] = [parseIpRange(pods)!, [services, ...elsewhere].flatMap((text) => parseIpRange(text) ?? [])];
   const isWide = ({ range }: MachineRoute) => sizeOf(range) > 1n;
