@@ -62,7 +62,7 @@ real('actors lists each host with what it owns, and shows one actor wherever it 
   t.regex(shown, /Kind: +resource actor\nHost: +host-[12]\nShard: +namespaces#\d+ \(epoch \d+, store generation \d+\)/);
   t.regex(shown, /State: +revision \d+ \(resourceVersion \d+\), \d+ bytes/);
   t.regex(await troupe(cluster, 'actors', 'show', 'replicaset-controller'), /Kind: +controller .*\n[^]*Queue: +0 keys/);
-  t.regex(await troupe(cluster, 'actors', 'show', 'nothing'), /^troupe: no host has nothing: an address is TYPE/);
+  t.regex(await troupe(cluster, 'actors', 'show', 'nothing'), /^troupe: actor nothing was not found on any host: use TYPE/);
   t.regex(
     (await runTroupe(['actors']).catch((error: Error) => error.message)) as string,
     /--bus is missing: write --bus nats/,
@@ -119,7 +119,7 @@ steps:
   t.true(report.traffic!.acknowledged > 20, JSON.stringify(report.traffic));
   const [dropped, shard, paused, gateway] = report.faults;
   t.is(dropped!.struck, '4 processes', 'two hosts, the gateway and the agent');
-  t.regex(gateway!.why!, /gateway gateway is left alone/);
+  t.regex(gateway!.why!, /skipped gateway gateway: it is the last gateway/);
   t.is(typeof shard!.recoveryMs, 'number', 'a shard was served again');
   t.is(typeof paused!.recoveryMs, 'number', 'a paused host was replaced');
 });
@@ -153,10 +153,10 @@ real('a cluster that was founded without the flag takes no faults, whatever a pr
   t.is(await other.ended(), 1);
   t.regex(
     other.output,
-    /^troupe: cluster careful was founded without --allow-chaos, and never takes faults on purpose/m,
+    /^troupe: cluster careful was created without --allow-chaos and never accepts fault injection/m,
   );
   t.regex(
     await troupe(cluster, 'chaos', 'kill', 'host', 'one', '--cluster', 'careful'),
-    /^troupe: no process of cluster careful takes faults on purpose/,
+    /^troupe: no process of cluster careful accepts fault injection/,
   );
 });

@@ -97,7 +97,7 @@ const refusals: readonly [string, RegExp][] = [
   ['shapes: [{ name: a, count: 1.5 }]', /shapes\[0\]\.count must be an integer/],
   ['shapes: [{ name: a, weight: "8" }]', /shapes\[0\]\.weight must be a number without quotes: 8/],
   ['shapes: [{ name: a, failureRate: 2 }]', /failureRate must be a number from 0 to 1/],
-  ['shapes: [{ name: a, startDelay: soon }]', /shapes\[0\]\.startDelay: "soon" is no duration/],
+  ['shapes: [{ name: a, startDelay: soon }]', /shapes\[0\]\.startDelay: "soon" is not a duration/],
   ['shapes: [{ name: a, startDelay: 2s-1s }]', /must list the shorter duration first/],
   ['shapes: [{ name: a, startDelay: 90m }]', /at most 60 minutes/],
   [
