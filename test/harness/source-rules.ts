@@ -73,7 +73,9 @@ export function brokenArrows(file: SourceFile): string[] {
 function whyNotOurs(from: string, target: string): string | undefined {
   const [room = '', part = ''] = from.split('/');
   const [targetRoom = '', targetPart = ''] = target.split('/');
-  if (room !== targetRoom && !mayImport[room]?.includes(targetRoom)) return `${room} doesn't know ${targetRoom}`;
+  const isTestOfBench = from.startsWith('test/unit/bench/') && targetRoom === 'bench';
+  if (!isTestOfBench && room !== targetRoom && !mayImport[room]?.includes(targetRoom))
+    return `${room} doesn't know ${targetRoom}`;
   const areStrangers =
     room === 'actors' &&
     targetRoom === 'actors' &&

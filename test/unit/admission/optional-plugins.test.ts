@@ -236,7 +236,7 @@ test('a configuration with mistakes names each', (t) => {
 limits[0].type: Unsupported value: "All": supported values: "Namespace", "Server", "SourceAndObject", "User"`,
   });
   t.throws(open('EventRateLimit', undefined), {
-    message: /^EventRateLimit: begin it with "apiVersion: eventratelimit/,
+    message: /^EventRateLimit: expected "apiVersion: eventratelimit/,
   });
   const security = { apiVersion: 'pod-security.admission.config.k8s.io/v1', kind: 'PodSecurityConfiguration' };
   const wrong = { ...security, defaults: { enforce: 'strict' }, exemptions: { namespaces: ['a', 'a', 'B'] } };

@@ -63,5 +63,5 @@ test('an agent speaks below its own name only and hears besides what is for all 
 
 test("a cluster's name that would change the subjects is refused", (t) => {
   for (const name of ['', 'a.b', '*', '>', 'a b', 'x'.repeat(64)])
-    t.throws(() => new WireSubjects(name, { role: 'host', name: 'h' }, 'life'), { message: /cluster's name/ });
+    t.throws(() => new WireSubjects(name, { role: 'host', name: 'h' }, 'life'), { message: /cluster name/ });
 });

@@ -84,7 +84,7 @@ test('the port of a node has nothing for a user without rights, or for nobody', 
   const proxy = { pass: () => t.fail('passed on'), upgrade: () => t.fail('passed on') };
   const node = new NodeServer('one', { ...server.parts, proxy }, authenticator);
   const below = ['exec', 'attach', 'portForward', 'containerLogs'].map((name) => `/${name}/default/web/main`);
-  const paths = [...spelledPaths('node-agent/endpoints', 'gateway/nodes'), ...below];
+  const paths = [...spelledPaths('node-agent/kubelet-api', 'gateway/nodes'), ...below];
   t.true(paths.includes('/stats/summary'));
   const isFor = 'those with rights';
   const routes = paths.flatMap((path) => METHODS.map((method) => ({ method, path, isFor }) as const));

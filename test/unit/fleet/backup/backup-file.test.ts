@@ -69,5 +69,8 @@ test('whatever is no whole backup is refused, with what to do', async (t) => {
   await refused(changed(120, 'x'), /is damaged/);
   await refused(changed('troupe-backup '.length, '2'), /newer version of Troupe: install that version/);
   await refused((copy) => writeFileSync(copy, 'root:x:0:0'), /is not a backup/);
-  await t.throwsAsync(verifyBackup(`${file}.none`), { name: 'BackupError', message: /can't be read: ENOENT/ });
+  await t.throwsAsync(verifyBackup(`${file}.none`), {
+    name: 'BackupError',
+    message: /failed to read backup .*: ENOENT/,
+  });
 });

@@ -24,7 +24,7 @@ test('a certificate needs somebody when it was not renewed in time, or is not sh
   t.false(needsAttention(at(30)));
   t.true(needsAttention(at(29)));
   t.deepEqual(formatCells(at(40)), ['API server', 'https://m1:6443', '2027-06-01', '40d', 'itself']);
-  t.is(formatCells(at(-3))[3], 'ended 3d ago');
+  t.is(formatCells(at(-3))[3], 'expired 3d ago');
   const silent = getCertificateStatus({ ...about, seen: 'no answer in 5 s' }, endMs);
   t.true(needsAttention(silent));
   t.is(formatCells(silent)[3], 'no answer in 5 s');

@@ -92,7 +92,7 @@ test('settings with which a process would not start are refused, and the message
     [{ '--audit-log-path': ['audit.log'] }, /requires an audit policy/],
     [{ '--audit-policy': [other] }, /^--audit-policy \S+package\.json/],
     [{ '--audit-policy': [auditPolicy], '--audit-log-path': ['/var/log/audit.log'] }, /their own directories/],
-    [{ '--audit-policy': [auditPolicy], '--audit-webhook-batch-max-wait': ['soon'] }, /must be a duration/],
+    [{ '--audit-policy': [auditPolicy], '--audit-webhook-batch-max-wait': ['soon'] }, /must be a positive duration/],
     [{ '--encryption-config': [other] }, /package\.json/],
     [{ '--encryption-config': ['/dev/zero'] }, /not a regular file/],
     [{ '--authentication-config': [other] }, /^--authentication-config/],

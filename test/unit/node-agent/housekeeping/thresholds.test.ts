@@ -13,9 +13,9 @@ for (const [text, why] of [
   ['disk.available<1Gi', /unsupported eviction signal "disk.available"/],
   ['memory.available', /quantities must match/],
   ['memory.available<lots', /quantities must match/],
-  ['memory.available<0', /more than 0/],
-  ['memory.available<-1Gi', /more than 0/],
-  ['nodefs.available<101%', /100% at most/],
+  ['memory.available<0', /greater than 0/],
+  ['memory.available<-1Gi', /greater than 0/],
+  ['nodefs.available<101%', /at most 100%/],
   ['nodefs.available<-5%', /./],
 ] as const)
   test(`--eviction-hard ${text} is refused`, (t) => {

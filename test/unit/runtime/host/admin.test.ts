@@ -111,7 +111,7 @@ test('one actor is told by its host, by whatever name a controller is called', a
   for (const nothing of ['bidder/main', 'pods/', 'nothing', ''])
     t.is((await shown(nothing)).kind as string, 'elsewhere');
   await t.throwsAsync(ask(adminHostSubject('h1'), 'actor'), { message: 'an actor address is required' });
-  await t.throwsAsync(ask(adminHostSubject('h1'), 'kill'), { message: /no method kill/ });
+  await t.throwsAsync(ask(adminHostSubject('h1'), 'kill'), { message: /unknown admin method kill/ });
   const ask2 = { id: '', address: 'hosts', method: 'report', message: {}, budgetMs: 1_000, from: 'system' } as const;
   t.is((await bus.gather(adminSubject, ask2, 1)).length, 1);
 });
@@ -125,7 +125,7 @@ test('a killed actor and a killed controller are started anew, and a killed shar
   t.false((await faults.killActor('auctioneer/main')).isDone, 'it is not back yet');
   await clock.advance(5_000);
   t.true((await faults.killActor('auctioneer/main')).isDone);
-  t.deepEqual(await faults.killActor('job-controller'), { isDone: true, what: 'h1: job-controller started anew' });
+  t.deepEqual(await faults.killActor('job-controller'), { isDone: true, what: 'h1: job-controller restarted' });
   await settle();
   t.is(made.controllers, 2);
   t.like(admin.reports.actor('job-controller'), { restarts: 1 });

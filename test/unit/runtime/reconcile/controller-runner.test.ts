@@ -70,7 +70,7 @@ test('after a claim no key runs before the views hold what was newest then, also
 test('a controller does not start while the store does not tell what is newest', async (t) => {
   const { stage, runner, runs } = await aRunner();
   stage.store.newest = () => Promise.reject(new Error('away'));
-  const refused = t.throwsAsync(runner.start(), { message: /the store does not answer/ });
+  const refused = t.throwsAsync(runner.start(), { message: /the store is not responding/ });
   await stage.clock.advance(ask.nobodyMs + 1_000);
   await refused;
   t.deepEqual(runs, []);

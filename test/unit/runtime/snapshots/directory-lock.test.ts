@@ -16,8 +16,8 @@ function newDirectory(t: ExecutionContext): string {
 
 async function startHolder(t: ExecutionContext, directory: string) {
   const program = `
-    import { lockFolder } from ${module};
-    globalThis.lock = await lockFolder(${JSON.stringify(directory)});
+    import { lockDirectory } from ${module};
+    globalThis.lock = await lockDirectory(${JSON.stringify(directory)});
     console.log('locked');
     process.stdin.resume();
   `;

@@ -27,7 +27,7 @@ test('a webhook has its times and conditions', (t) => {
     matchConditions: [{ expression: 'request.user != "a"' }],
   };
   const [first, second] = read(webhook({ ...conditions, authorizedTTL: '1m', cacheUnauthorizedRequests: false }), RBAC);
-  t.like(first, { allowedMs: 60_000, refusedMs: 0, timeoutMs: 3_000, refusesOnError: true, reviewVersion: 'v1' });
+  t.like(first, { allowedMs: 60_000, deniedMs: 0, timeoutMs: 3_000, deniesOnError: true, reviewVersion: 'v1' });
   t.like(second, RBAC);
 });
 

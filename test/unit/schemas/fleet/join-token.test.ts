@@ -34,5 +34,5 @@ test('what was not copied whole, or is something else, is no token', (t) => {
   none(text.slice(0, -1), /incomplete or corrupted/);
   none(text.replace('.', '.A'), /incomplete or corrupted/);
   none('troupe1.', /incomplete or corrupted/);
-  none('K10abc::server:123', /begins with troupe1/);
+  none('K10abc::server:123', /starts with troupe1/);
 });

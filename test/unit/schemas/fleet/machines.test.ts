@@ -26,7 +26,7 @@ test('what was written is read', (t) => {
 test('a file that a process could misread is refused in one line', (t) => {
   const refused = (text: string, why: RegExp) =>
     t.throws(() => parseFleetFile(text), { instanceOf: FleetFileError, message: why });
-  refused('{', /no JSON/);
+  refused('{', /invalid JSON/);
   refused('null', /newer version/);
   refused(JSON.stringify({ ...fleet, format: 2 }), /newer version/);
   refused(JSON.stringify({ ...fleet, controlMachines: [] }), /missing/);

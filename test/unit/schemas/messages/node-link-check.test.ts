@@ -26,7 +26,7 @@ test('names that would reach other keys, lists without end and wrong types are r
   const refusals: [UpMethod, unknown, RegExp][] = [
     ['podGone', { namespace: 'default', name: 'a/b', uid: 'u-1' }, /^podGone\.name /],
     ['getSecret', { namespace: '../x', name: 'a' }, /^getSecret\.namespace /],
-    ['report', { reports: Array(2_000).fill(report) }, /^report\.reports must be a list of at most 1024$/],
+    ['report', { reports: Array(2_000).fill(report) }, /^report\.reports must be a list of at most 1024 items$/],
     [
       'report',
       { reports: [{ ...report, status: { containerStatuses: 5 } }] },

@@ -14,7 +14,7 @@ import { sourceFiles } from '../../../harness/source-rules.js';
 const root = 'server/wiring/wiring.ts';
 
 test('what the composition root makes is made by no other file of server/', (t) => {
-  const files = sourceFiles().filter(({ name }) => name.startsWith('cli/'));
+  const files = sourceFiles().filter(({ name }) => name.startsWith('server/'));
   const { text } = files.find(({ name }) => name === root)!;
   const parts = [...text.matchAll(/provide\(\s*container,\s*(\w+),/g)].map(([, part]) => part!);
   t.true(parts.length > 15);

@@ -329,6 +329,6 @@ test('another kind, another version, or nothing at all is refused by name', (t) 
   t.deepEqual(problems('', 'kind: KubeSchedulerConfiguration'), ["Object 'apiVersion' is missing"]);
   t.deepEqual(problems('', ''), ["Object 'Kind' is missing"]);
   t.deepEqual(problems('', HEAD.replace('/v1', '/v1beta3')), [
-    'no kind "KubeSchedulerConfiguration" is registered for version "kubescheduler.config.k8s.io/v1beta3": it is KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1',
+    'no kind "KubeSchedulerConfiguration" is registered for version "kubescheduler.config.k8s.io/v1beta3": expected KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1',
   ]);
 });

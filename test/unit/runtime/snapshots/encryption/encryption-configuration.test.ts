@@ -30,7 +30,7 @@ test("Kubernetes' own file is read, also in its old spelling", (t) => {
 });
 
 const refused: [what: string, document: unknown, problem: RegExp][] = [
-  ['nothing', null, /^kind: it must be a EncryptionConfiguration/],
+  ['nothing', null, /^kind: must be EncryptionConfiguration/],
   ['another kind', { ...file(['secrets']), kind: 'Pod' }, /^kind: /],
   ['no resources', file([]), /^resources\[0\]\.resources: Required value/],
   ['no providers', file(['secrets'], []), /^resources\[0\]\.providers: Required value/],

@@ -87,7 +87,7 @@ test('after a change of the file the new key writes, the old one reads, and reco
   t.regex(text(await stage.raw.getRecord('keys/service-accounts'))!, /^k8s:enc:aesgcm:v1:key2:/);
   await t.throwsAsync(stage.start('key2'), {
     instanceOf: StoreUnusableError,
-    message: /secrets\/a .*"key1" of aesgcm: add it/,
+    message: /secrets\/a .*"key1" of aesgcm: add the original key/,
   });
   await revisionOf(store, put(token, 'a', revision, 'one'), 'secrets');
   const next = await stage.start('key2');
