@@ -184,7 +184,7 @@ test('what is not a valid NATS URL is refused, without its password', async (t) 
     t.regex(error.message, /is not a valid NATS URL/);
     t.false(error.message.includes('secret'));
   }
-  await t.throwsAsync(connectBus('nats://127.0.0.1', { identity, cluster: 'a.b' }), { message: /cluster's name/ });
+  await t.throwsAsync(connectBus('nats://127.0.0.1', { identity, cluster: 'a.b' }), { message: /cluster name/ });
 });
 
 realTest('two clusters on one NATS do not hear each other', async (t) => {

@@ -104,7 +104,7 @@ test('a claim gets a folder of the chosen node as a volume of its own, which onl
 
 test('claims that a folder can not serve keep waiting, and are told why', async (t) => {
   const cases: [object, RegExp][] = [
-    [aClaim({ accessModes: ['ReadWriteOnce', 'ReadOnlyMany'] }), /can't be ReadOnlyMany/],
+    [aClaim({ accessModes: ['ReadWriteOnce', 'ReadOnlyMany'] }), /cannot be ReadOnlyMany/],
     [aClaim({ volumeMode: 'Block' }), /not a block device/],
     [aClaim({ dataSource: { kind: 'PersistentVolumeClaim', name: 'old' } }), /data sources are not supported/],
     [aClaim({ selector: { matchLabels: { disk: 'fast' } } }), /claim Selector is not supported/],
