@@ -203,7 +203,7 @@ withDocker('attaching to a container that has just ended fails, and does not wai
   const [attached] = createStreamPair();
   const end = runtime.attach(id, { stdin: true, stdout: true, stderr: true, tty: false }, attached);
   const late = pause(10_000).then(() => Promise.reject(new Error('it still waits')));
-  await t.throwsAsync(Promise.race([end, late]), { message: /^container .* has ended$/ });
+  await t.throwsAsync(Promise.race([end, late]), { message: /^container .* has exited$/ });
 });
 
 withDocker(
