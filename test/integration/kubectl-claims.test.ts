@@ -55,7 +55,7 @@ check('what a folder on one disk can not be is refused with the reason, at the c
     () => k.ok('describe pvc shared'),
     (text) => text.includes('ProvisioningFailed'),
   );
-  t.regex(described, /failed to provision volume with StorageClass "standard": .*can't be ReadWriteMany/);
+  t.regex(described, /failed to provision volume with StorageClass "standard": .*cannot be ReadWriteMany/);
 });
 
 check(
