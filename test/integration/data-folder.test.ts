@@ -313,7 +313,7 @@ check(
     const own = path.join(data, 'node');
     const node = new RoleProcess('node', own, ['--bus', 'nats://127.0.0.1:1', '--runtime', 'simulated']);
     t.teardown(() => node.stop('SIGKILL'));
-    await node.prints(/^Waiting: NATS/m);
+    await node.prints(/^Waiting: failed to connect to NATS/m);
     mkdirSync(path.join(own, 'pods'));
     writeFileSync(path.join(own, 'pods', 'volume'), 'precious');
     mkdirSync(path.join(data, 'redis'));

@@ -62,7 +62,10 @@ real('actors lists each host with what it owns, and shows one actor wherever it 
   t.regex(shown, /Kind: +resource actor\nHost: +host-[12]\nShard: +namespaces#\d+ \(epoch \d+, store generation \d+\)/);
   t.regex(shown, /State: +revision \d+ \(resourceVersion \d+\), \d+ bytes/);
   t.regex(await troupe(cluster, 'actors', 'show', 'replicaset-controller'), /Kind: +controller .*\n[^]*Queue: +0 keys/);
-  t.regex(await troupe(cluster, 'actors', 'show', 'nothing'), /^troupe: actor nothing was not found on any host: use TYPE/);
+  t.regex(
+    await troupe(cluster, 'actors', 'show', 'nothing'),
+    /^troupe: actor nothing was not found on any host: use TYPE/,
+  );
   t.regex(
     (await runTroupe(['actors']).catch((error: Error) => error.message)) as string,
     /--bus is missing: write --bus nats/,
