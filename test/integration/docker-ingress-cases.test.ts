@@ -283,9 +283,10 @@ check('large headers and a query with raw UTF-8 pass', async (t) => {
 });
 
 check('a client above the rate limit is still served at the limit, and limit-rpm holds beside limit-rps', async (t) => {
-  const burst = (host: string) => Promise.all(Array.from({ length: 12 }, () => statusOf(host)));
-  t.deepEqual(new Set(await burst('minute.test')), new Set([200, 503]));
-  t.deepEqual(new Set(await burst('second.test')), new Set([200, 503]));
+  const burst = async (host: string) =>
+    [...new Set(await Promise.all(Array.from({ length: 12 }, () => statusOf(host))))].toSorted((a, b) => a - b);
+  t.deepEqual(await burst('minute.test'), [200, 503]);
+  t.deepEqual(await burst('second.test'), [200, 503]);
   // This polls about ten times a second, so it would never succeed if refused requests counted.
   t.is(await waitFor(200, 'second.test'), 200);
 });
