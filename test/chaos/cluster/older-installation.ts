@@ -49,8 +49,8 @@ export class OlderInstallation {
       CREDENTIALS_DIRECTORY: path.join(this.folder, this.cluster, `${role}.${name}`),
     };
     const unit = textOf(units, `troupe-${role}@.service`).replaceAll('\\\n', '');
-    const [, flags] = new RegExp(`^ExecStart=.*bootstrap\\.cjs ${role} +(.*)`, 'm').exec(unit) ?? [];
-    if (flags === undefined) throw new Error(`the unit of a ${role} in ${units} starts no bootstrap.cjs`);
+    const [, flags] = new RegExp(`^ExecStart=.*(?:bootstrap\\.cjs|troupe) ${role} +(.*)`, 'm').exec(unit) ?? [];
+    if (flags === undefined) throw new Error(`the unit of a ${role} in ${units} has no known ExecStart line`);
     return flags
       .split(/ +/)
       .map((word) => word.replaceAll('%i', name).replaceAll(/\$\{(\w+)}/g, (_, key) => values[key]!));
