@@ -179,7 +179,7 @@ const objects = [
   anIngress(['traefik.test'], {
     annotations: { 'traefik.ingress.kubernetes.io/router.middlewares': 'default-login@kubernetescrd' },
   }),
-  anIngress(['last.test']),
+  anIngress(['last.test'], { annotations: nginx({ 'permanent-redirect': 'https://new.test' }) }),
 ];
 
 const ports = { http: await freePort(), https: await freePort() };
@@ -217,7 +217,10 @@ test.before(async () => {
   if (code !== 0) throw new Error(stderr);
   warnings = stderr;
   // Objects of one kind reach the node in order, but Secrets and routes arrive independently of Ingresses.
-  await waitFor(200, 'last.test');
+  // The default backend answers 200 for an unknown host, so only another status shows that a host's rules are loaded.
+  await waitFor(301, 'last.test');
+  await waitFor(500, 'slow.test', '/admin');
+  await waitFor(200, 'allow.test');
   await waitFor(200, 'slow.test');
   await waitFor(308, 'tls.test');
   await waitFor(401, 'login.test', '/admin');
