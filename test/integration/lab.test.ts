@@ -1,7 +1,6 @@
 /** `npm run lab -- 2` as its user sees it: two machines with engines of their own, one that fails and comes back, and nothing afterwards. */
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, utimesSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
@@ -16,7 +15,6 @@ const why = process.getuid?.() === 0 ? ((await whyNot({ runtime: 'docker' })) ??
 const inLab = why ? test.skip : test.serial;
 const skipped = why ? ` (skipped: ${why})` : '';
 const startDeadlineMs = 120_000;
-const outside = Object.keys(networkInterfaces());
 
 /** As a power cut leaves them. */
 const deadLab = '/var/tmp/troupe-lab-dead';
@@ -26,13 +24,25 @@ let k: KubectlSession;
 
 const start = (...args: string[]) => new RunningCommand(spawn(process.execPath, [program, ...args]));
 
+/** Other test files add interfaces to the shared namespace, so the lab gets a host network of its own. */
+function startInNewNetwork(...args: string[]): RunningCommand {
+  const script = 'busybox ip link set lo up && exec "$@"';
+  return new RunningCommand(spawn('unshare', ['--net', 'sh', '-c', script, 'sh', process.execPath, program, ...args]));
+}
+
+/** Lists the interfaces of the network namespace that the command prefix enters. */
+function interfacesIn([command, ...args]: readonly string[]): string[] {
+  const table = execFileSync(command!, [...args, 'cat', '/proc/net/dev'], { encoding: 'utf8' });
+  return [...table.matchAll(/^ *(\S+):/gm)].map(([, name]) => name!).sort();
+}
+
 if (!why) {
   test.before(async () => {
     mkdirSync(path.join(deadLab, 'machine-1'), { recursive: true });
     utimesSync(path.join(deadLab, 'machine-1'), 0, 0);
-    lab = start('2', '--image', TEST_IMAGE);
+    lab = startInNewNetwork('2', '--image', TEST_IMAGE);
     const [, kubeconfig] = await lab.prints(/KUBECONFIG=(\S+)/, startDeadlineMs);
-    k = new KubectlSession(kubeconfig!, 'default');
+    k = new KubectlSession(kubeconfig!, 'default', ['nsenter', '-n', '-t', String(lab.child.pid)]);
   });
   test.after.always(() => lab?.stop());
 }
@@ -74,7 +84,7 @@ inLab(`pods of two machines, which have addresses of their own, reach each other
     const answer = await k.ok(`exec ${one.metadata.name} -- wget -qO- http://${other.status.podIP}:8080/`);
     t.is(answer.trim(), other.metadata.name);
   }
-  t.deepEqual(Object.keys(networkInterfaces()), outside, 'the machine has no more interfaces than before');
+  t.deepEqual(interfacesIn(k.entering), interfacesIn(['unshare', '--net']), 'the lab adds no interface to its host');
 });
 
 inLab(`a start removes what a dead lab has left${skipped}`, (t) => {
