@@ -31,8 +31,8 @@ export interface RestoreOptions extends MachineSetupOptions {
   readonly apiAddress?: string;
 }
 
-/** Changes nothing until the file has been verified. */
-export async function restore(name: string, options: RestoreOptions): Promise<void> {
+/** Changes nothing until the file has been verified. Returns the next steps for the user. */
+export async function restore(name: string, options: RestoreOptions): Promise<string> {
   const progress = new Progress();
   const file = path.resolve(name);
   const backup = await progress.step(`Reading ${file}`, () => verifyBackup(file));
@@ -54,13 +54,16 @@ export async function restore(name: string, options: RestoreOptions): Promise<vo
   progress.say(
     `Restoring cluster ${fleet.cluster} as of ${metadata.made}, with ${fleet.machine} as its first control-plane node:\n${formatPlan(plan)}`,
   );
-  if (options.dryRun) return progress.say('No changes were made (--dry-run).');
+  if (options.dryRun) {
+    progress.say('No changes were made (--dry-run).');
+    return '';
+  }
   await prepareMachine(plan, folder.directory, progress);
   await progress.step('Restoring the store', () => writeStore(file, backup, fleet));
   writeFleetDirectory(folder, metadata, fleet, options.runtime);
   await startMachine({ ...options, progress }, true);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
-  process.stdout.write(formatNextSteps(metadata, folder, fleet, await createInitialToken(folder, fleet, ports)));
+  return formatNextSteps(metadata, folder, fleet, await createInitialToken(folder, fleet, ports));
 }
 
 /** The restored fleet gets a new ID, so that etcd members on the old machines cannot interfere. */

@@ -34,7 +34,7 @@ export interface RotateOptions extends StoreOptions, EncryptionOptions {
 }
 
 /** Without a step, prints the rotation's status. Throws and changes nothing if `step` is not the next one. */
-export async function rotateCa(step: RotationStep | undefined, options: RotateOptions): Promise<void> {
+export async function rotateCa(step: RotationStep | undefined, options: RotateOptions): Promise<string> {
   if (options.data !== undefined || options.kubeconfig !== undefined)
     throw new Error(
       `CA rotation requires a fleet or --store: convert a data directory to a fleet with \`${commandLine('init', ['--from', 'DIR'])}\``,
@@ -59,7 +59,7 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
     await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(propagationMs));
     return changed;
   });
-  process.stdout.write(`${rotationStatus(after)}\n`);
+  return `${rotationStatus(after)}\n`;
 }
 
 function assertCanRotate(access: StoreAccess, step: RotationStep | undefined): Promise<void> {

@@ -69,9 +69,10 @@ export interface InitialData {
   write(progress: Progress): Promise<void>;
 }
 
-export const init = (options: InitOptions): Promise<void> => createFleet(buildFleetConfig(options), options);
+export const init = (options: InitOptions): Promise<string> => createFleet(buildFleetConfig(options), options);
 
-export async function createFleet(fleet: Fleet, options: InitOptions, contents?: InitialData): Promise<void> {
+/** Returns the next steps for the user. */
+export async function createFleet(fleet: Fleet, options: InitOptions, contents?: InitialData): Promise<string> {
   const progress = new Progress();
   assertClusterName(options.cluster);
   const settings = embedFiles(withAuthorizationMode(options.settings ?? {}, fleet));
@@ -97,7 +98,10 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   if (isHalfShared) progress.say('Warning: high availability needs both --store-address and --api-address.');
   if ((options.certificateYears ?? 1) > 1)
     progress.say(`Warning: a stolen key of this cluster stays valid for up to ${options.certificateYears} years.`);
-  if (options.dryRun) return progress.say('No changes were made (--dry-run).');
+  if (options.dryRun) {
+    progress.say('No changes were made (--dry-run).');
+    return '';
+  }
   await prepareMachine(plan, folder.directory, progress);
   await contents?.write(progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
@@ -116,9 +120,7 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   const token = await createInitialToken(folder, fleet, ports);
   if (options.kubeconfigMerge)
     await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(folder.kubeconfig, progress);
-  process.stdout.write(
-    `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${folder.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`,
-  );
+  return `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${folder.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`;
 }
 
 /** The part of a machine record that holds its per-machine settings. */

@@ -30,7 +30,7 @@ const run = promisify(execFile);
  */
 const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-user.target.wants/troupe.service' };
 
-export function migrateToFleet(from: string, options: InitOptions): Promise<void> {
+export function migrateToFleet(from: string, options: InitOptions): Promise<string> {
   return withOldCluster(from, async (old) => {
     const requestedRange = parseServiceRangeFlag(options.settings?.['--service-cidr']?.at(-1))?.range;
     if (!old.facts.isEncrypted) await loadServiceRange(old.store, requestedRange);

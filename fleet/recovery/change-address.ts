@@ -41,7 +41,7 @@ export interface ChangeAddressOptions extends Pick<AddressChange, 'storeAddress'
 }
 
 /** Idempotent, even after an interruption. Throws one line with the cause and the fix. */
-export async function changeAddress(given: string | undefined, options: ChangeAddressOptions): Promise<void> {
+export async function changeAddress(given: string | undefined, options: ChangeAddressOptions): Promise<string> {
   const folder = new FleetDirectory(options.fleet);
   const fleet = folder.read();
   const progress = new Progress();
@@ -51,14 +51,19 @@ export async function changeAddress(given: string | undefined, options: ChangeAd
   if (!isOwnMove && (storeAddress ?? apiAddress) !== undefined)
     throw new Error('--store-address and --api-address apply only on the control-plane node that has moved');
   if (isOwnMove) return moveOwnNode({ address: ownAddress(given), storeAddress, apiAddress }, folder, progress);
-  if (node !== fleet.machine) return followOtherNode(node, given, folder, progress);
+  if (node !== fleet.machine) {
+    await followOtherNode(node, given, folder, progress);
+    return '';
+  }
   const follow = commandLine('change-address', [given ?? 'ADDRESS', '--node', fleet.controlMachines[0]!.name]);
   const advice = `${node} is a worker, which detects its own address. If a control-plane node moved, run \`${follow}\``;
   if (given !== undefined && given !== machineAddress()) throw new Error(advice);
   progress.say(advice);
+  return '';
 }
 
-async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progress: Progress): Promise<void> {
+/** Returns what the user must do on the other nodes. */
+async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progress: Progress): Promise<string> {
   const fleet = folder.read();
   const { address } = change;
   const clock = new SystemClock();
@@ -86,7 +91,7 @@ async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progre
     existsSync(folder.kubeconfig) &&
     readFileSync(folder.kubeconfig, 'utf8').includes(oldServer);
   for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs; ) await pause(200);
-  process.stdout.write(formatMoveInstructions(folder.read(), folder.kubeconfig, isOnSubnet));
+  return formatMoveInstructions(folder.read(), folder.kubeconfig, isOnSubnet);
 }
 
 /** Validates virtual IPs given as flags, as `init` does. */

@@ -28,7 +28,7 @@ export interface RecoverOptions {
   readonly address?: string;
 }
 
-export async function recoverStore({ fleet: file, yes, address: given }: RecoverOptions): Promise<void> {
+export async function recoverStore({ fleet: file, yes, address: given }: RecoverOptions): Promise<string> {
   const progress = new Progress();
   const folder = new FleetDirectory(file);
   const fleet = folder.read();
@@ -56,17 +56,17 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
   );
   if (!yes) {
     if (!isInteractive()) throw new Error('no changes were made: pass --yes to confirm the recovery');
-    if (!(await confirm(`Continue with ${fleet.machine} as the only control-plane node?`, false)))
-      return progress.say('No changes were made.');
+    if (!(await confirm(`Continue with ${fleet.machine} as the only control-plane node?`, false))) {
+      progress.say('No changes were made.');
+      return '';
+    }
   }
   await restartMachine(folder, progress, () =>
     becomeOnlyControlPlaneNode(withOwnAddress(fleet, { address }, interfaceOf(address)), folder),
   );
   const follow = commandLine('change-address', [address, '--node', fleet.machine]);
   const workers = address === localControlPlaneNode(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
-  process.stdout.write(
-    `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${folder.kubeconfig}\n\n${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`,
-  );
+  return `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${folder.kubeconfig}\n\n${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`;
 }
 
 async function inspectLocalCopy(fleet: Fleet, folder: FleetDirectory, hasView: boolean) {

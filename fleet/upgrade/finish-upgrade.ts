@@ -7,7 +7,7 @@ import { release } from '../../schemas/release.js';
 import { type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
 
 /** Idempotent. Throws and changes nothing while any process does not support the new format. */
-export async function finishUpgrade(options: StoreOptions): Promise<void> {
+export async function finishUpgrade(options: StoreOptions): Promise<string> {
   const access = storeAccess(options);
   const outcome = await withFormat(access, async (store) => {
     const before = await store.inUse();
@@ -18,7 +18,7 @@ export async function finishUpgrade(options: StoreOptions): Promise<void> {
     await store.raiseTo(release.format);
     return `now uses storage format ${release.format}. To return to a version that supports only format ${before}, you must restore a backup`;
   });
-  process.stdout.write(`Cluster ${access.cluster} ${outcome}.\n`);
+  return `Cluster ${access.cluster} ${outcome}.\n`;
 }
 
 /** `machines` lists all control-plane nodes, because one that is off could return with an old version. Pure. */

@@ -1,13 +1,7 @@
 /** Validation of references to objects of any kind. */
 import type { FieldError } from '../errors.js';
 import { pushInvalid, required } from '../meta/field-errors.js';
-import { dns1123Subdomain } from '../meta/names.js';
-
-/** A valid URL path segment. */
-export function pathSegment(name: string): readonly string[] {
-  if (name === '.' || name === '..') return [`may not be '${name}'`];
-  return ['/', '%'].filter((text) => name.includes(text)).map((text) => `may not contain '${text}'`);
-}
+import { dns1123Subdomain, pathSegment } from '../meta/names.js';
 
 export function checkSegment(errors: FieldError[], path: string, value: string | undefined): void {
   if (value) pushInvalid(errors, path, value, pathSegment(value));

@@ -14,6 +14,10 @@ const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
 const usesMax = 1_000;
 
+async function printResult(result: Promise<string>): Promise<void> {
+  process.stdout.write(await result);
+}
+
 export function addFleet(program: Command): void {
   const api = processCommands().up.options.find(({ long }) => long === '--api')!;
   const init = withCertificateYears(
@@ -28,8 +32,8 @@ export function addFleet(program: Command): void {
     .addHelpText('after', examples('init', ['--dry-run', '--name m1 --address 10.0.0.1', '--from ./.troupe']))
     .action(async (options) =>
       options.from === undefined
-        ? (await import('../../../fleet/install/init.js')).init(options)
-        : (await import('../../../fleet/move-in/move-in.js')).migrateToFleet(options.from, options),
+        ? printResult((await import('../../../fleet/install/init.js')).init(options))
+        : printResult((await import('../../../fleet/move-in/move-in.js')).migrateToFleet(options.from, options)),
     );
   withSettings(withSetupFlags(program.command('join').addOption(configOption())), ({ flag }) => isNodeSetting(flag))
     .description('Join this machine to a cluster')
@@ -49,7 +53,7 @@ export function addFleet(program: Command): void {
     .option('--node <name>', 'Control-plane node whose address changed (default: this machine)')
     .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
     .action(async (address, options) =>
-      (await import('../../../fleet/recovery/change-address.js')).changeAddress(address, options),
+      printResult((await import('../../../fleet/recovery/change-address.js')).changeAddress(address, options)),
     );
   addMachines(program);
   addSettings(program);
@@ -62,7 +66,9 @@ export function addFleet(program: Command): void {
     )
     .option('--yes', 'Do not ask for confirmation', false)
     .option('--address <address>', "This machine's new IP address, if it has changed", parseIpAddress)
-    .action(async (options) => (await import('../../../fleet/recovery/recover-store.js')).recoverStore(options));
+    .action(async (options) =>
+      printResult((await import('../../../fleet/recovery/recover-store.js')).recoverStore(options)),
+    );
 }
 
 function addSettings(program: Command): void {
@@ -107,7 +113,8 @@ function addUpgrade(program: Command): void {
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
     .action(async (step, options) => {
       if (step === 'status') return (await import('./upgrade-status.js')).upgradeStatus(options);
-      if (step === 'finish') return (await import('../../../fleet/upgrade/finish-upgrade.js')).finishUpgrade(options);
+      if (step === 'finish')
+        return printResult((await import('../../../fleet/upgrade/finish-upgrade.js')).finishUpgrade(options));
       return (await import('../../../fleet/upgrade/upgrade.js')).upgrade(step === 'back', options);
     });
 }
@@ -129,7 +136,9 @@ function addBackup(program: Command): void {
     .description('Restore a cluster from a backup, with this machine as its first node')
     .argument('<file>', 'Backup file created by `troupe backup`')
     .addHelpText('after', examples('restore', ['/var/backups/troupe --dry-run', '/var/backups/troupe']))
-    .action(async (file, options) => (await import('../../../fleet/backup/restore.js')).restore(file, options));
+    .action(async (file, options) =>
+      printResult((await import('../../../fleet/backup/restore.js')).restore(file, options)),
+    );
 }
 
 const withVirtualIpFlags = (command: Command, more = ''): Command =>
@@ -253,6 +262,6 @@ export function addCerts(program: Command): void {
     .addArgument(new Argument('[step]', steps).choices(['begin', 'switch', 'finish']))
     .addHelpText('after', examples('certs', ['rotate-ca', 'rotate-ca begin']))
     .action(async (step, _, command) =>
-      (await import('../../../fleet/certificates/rotate-ca.js')).rotateCa(step, command.optsWithGlobals()),
+      printResult((await import('../../../fleet/certificates/rotate-ca.js')).rotateCa(step, command.optsWithGlobals())),
     );
 }

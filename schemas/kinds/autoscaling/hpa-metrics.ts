@@ -7,21 +7,16 @@ import type {
   IObjectMetricSource,
 } from 'kubernetes-models/autoscaling/v2';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
+import { pathSegment } from '../../meta/names.js';
 import { milliOf, findQuantityError } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
 import { checkLabel, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { checkContainerResourceName } from '../resource-names.js';
 
-/** The name must be a valid URL path segment. */
-function pathSegmentName(name: string): readonly string[] {
-  if (name === '.' || name === '..') return [`may not be '${name}'`];
-  return ['/', '%'].filter((part) => name.includes(part)).map((part) => `may not contain '${part}'`);
-}
-
 function checkSegment(errors: Errors, path: Path, value: string | undefined, whyRequired = ''): void {
   if (!value) errors.push(required(path, whyRequired));
-  else pushInvalid(errors, path, value, pathSegmentName(value));
+  else pushInvalid(errors, path, value, pathSegment(value));
 }
 
 function findApiVersionError(apiVersion: string, needsGroup: boolean): string | undefined {

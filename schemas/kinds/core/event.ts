@@ -4,11 +4,10 @@ import { trimSpace } from '../../go/strings.js';
 import { invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { ageOf } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
-import { qualifiedName } from '../../meta/names.js';
+import { pathSegment, qualifiedName } from '../../meta/names.js';
 import type { Event } from '../../meta/object.js';
 import type { Cell } from '../kind.js';
 import { column, defineKind, wideColumn } from '../define-kind.js';
-import { pathSegment } from '../reference-rules.js';
 
 /** Event names derive from their objects' names, which follow various rules. */
 const RULES = { namespaced: true, nameRule: pathSegment };
