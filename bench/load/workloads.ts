@@ -23,10 +23,13 @@ export interface Workload {
 
 /** In this order, each once in the life of a cluster. */
 export const workloadsOf = ({ jobs: count, members, nodes }: Scale): readonly Workload[] => [
-  { name: `${count} Jobs of one pod: all Complete`, run: (target) => runJobs(target, count) },
-  { name: `StatefulSet of ${members} Parallel pods: all ready`, run: (target) => runStatefulSet(target, members) },
-  { name: `DaemonSet on ${nodes} nodes: all ready`, run: (target) => runDaemonSet(target, nodes) },
-  { name: 'rollout of that DaemonSet, 10 % at a time', run: (target) => rollOut(target, nodes) },
+  { name: `Time until ${count} single-pod Jobs are complete`, run: (target) => runJobs(target, count) },
+  {
+    name: `Time until a parallel StatefulSet of ${members} pods is ready`,
+    run: (target) => runStatefulSet(target, members),
+  },
+  { name: `Time until a DaemonSet is ready on ${nodes} nodes`, run: (target) => runDaemonSet(target, nodes) },
+  { name: 'Rolling update of that DaemonSet, 10 % at a time', run: (target) => rollOut(target, nodes) },
 ];
 
 function runJobs(target: Target, count: number): Promise<void> {

@@ -1,4 +1,7 @@
-/** Creates over HTTP/2 with TLS, 64 in flight, against a server that only reads, and against LMDB alone. Interleaved: each round measures all three. */
+/**
+ * Measures creates over HTTP/2 with TLS, 64 in flight. The baselines are a server that only reads the requests, and
+ * LMDB alone. Each round measures all three.
+ */
 import type { LmdbResult, LmdbRun } from '../bare/lmdb-commits.js';
 import { distributionOf, median } from '../harness/distribution.js';
 import { cpuMs } from '../harness/process-facts.js';
@@ -42,7 +45,7 @@ export async function api(say: (text: string) => void): Promise<readonly Figure[
         disk.rates.push(rate);
         for (const latency of latenciesMs) disk.latenciesMs.push(latency);
         say(
-          `${kind} round ${round + 1}: reading ${Math.round(bare.rates.at(-1)!)}/s ${Math.round(bare.cpuMicros.at(-1)!)} µs CPU, Troupe ${Math.round(ours.rates.at(-1)!)}/s ${Math.round(ours.cpuMicros.at(-1)!)} µs CPU, LMDB ${Math.round(rate)}/s`,
+          `${kind} round ${round + 1}: baseline server ${Math.round(bare.rates.at(-1)!)}/s ${Math.round(bare.cpuMicros.at(-1)!)} µs CPU, Troupe ${Math.round(ours.rates.at(-1)!)}/s ${Math.round(ours.cpuMicros.at(-1)!)} µs CPU, LMDB ${Math.round(rate)}/s`,
         );
       }
       figures.push(...figuresOf(kind, bare, ours, disk));
@@ -64,31 +67,31 @@ async function create(
   const before = cpuMs(pid);
   const run: CreateRun = { target, kind, inFlight, warmUpCount, measuredMs };
   const result = await load.ask<CreateResult>(run);
-  if (result.failed > 0) throw new Error(`${result.failed} creates of ${kind}s were refused`);
+  if (result.failed > 0) throw new Error(`${result.failed} creates of ${kind}s were rejected`);
   into.rates.push(result.perSecond);
   into.cpuMicros.push(((cpuMs(pid) - before) * 1000) / result.all);
   for (const latency of result.latenciesMs) into.latenciesMs.push(latency);
 }
 
 function figuresOf(kind: BodyKind, bare: Side, ours: Side, disk: Side): Figure[] {
-  const name = kind === 'pod' ? 'Pod 3.5 kB, strict' : 'ConfigMap 2 kB';
+  const name = kind === 'pod' ? 'Creates of a 3.5 kB Pod, strict validation' : 'Creates of a 2 kB ConfigMap';
   const rate = median(ours.rates);
   const spread = distributionOf(ours.latenciesMs);
-  const cpu = `CPU per create ${Math.round(median(ours.cpuMicros))} µs, bare ${Math.round(median(bare.cpuMicros))} µs`;
+  const cpu = `CPU per create ${Math.round(median(ours.cpuMicros))} µs, baseline ${Math.round(median(bare.cpuMicros))} µs`;
   return [
     {
-      name: `${name}: creates`,
+      name: `${name}, ${inFlight} in flight`,
       value: perSecond(rate),
-      limit: `${perSecond(median(bare.rates))} reading`,
+      limit: `${perSecond(median(bare.rates))} (HTTP/2 server that discards requests)`,
       ratio: median(ours.rates.map((value, i) => value / bare.rates[i]!)),
       p50: ms(spread.p50),
       p99: ms(spread.p99),
       note: cpu,
     },
     {
-      name: `${name}: commits`,
+      name: `${name}, compared with the store alone`,
       value: perSecond(rate),
-      limit: `${perSecond(median(disk.rates))} LMDB`,
+      limit: `${perSecond(median(disk.rates))} (LMDB commits)`,
       ratio: median(ours.rates.map((value, i) => value / disk.rates[i]!)),
     },
   ];

@@ -1,4 +1,4 @@
-/** What 1,000 HorizontalPodAutoscalers cost that have nothing to do: the same cluster before them and with them. */
+/** Measures the CPU cost of 1,000 idle HorizontalPodAutoscalers by comparing one cluster without and with them. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { cpuMs } from '../harness/process-facts.js';
 import type { Figure } from '../harness/report.js';
@@ -25,14 +25,22 @@ export async function autoscaling(say: (text: string) => void): Promise<readonly
     for (let i = 0; i < count; i++) await post(connection, deployments, steady(`web-${i}`));
     await pods.until(count);
     const before = await sharePercent(troupe);
-    say(`${count} Deployments of a pod: ${before.toFixed(2)} % of a core`);
+    say(`${count} Deployments with one pod each: ${before.toFixed(2)} % of a core`);
     for (let i = 0; i < count; i++) await post(connection, autoscalers, autoscaler(`web-${i}`));
     const after = await sharePercent(troupe);
     say(`with an autoscaler each: ${after.toFixed(2)} %`);
-    if (pods.seen.size !== count) throw new Error(`they were not at rest: there are ${pods.seen.size} pods`);
+    if (pods.seen.size !== count)
+      throw new Error(`the autoscalers were not idle: expected ${count} pods, found ${pods.seen.size}`);
     const own = after - before;
-    const limit = `${aimPercent} % aim`;
-    return [{ name: `${count} idle HPAs`, value: `${own.toFixed(1)} % of a core`, limit, ratio: own / aimPercent }];
+    const limit = `${aimPercent} % (target)`;
+    return [
+      {
+        name: `CPU use of ${count} idle HorizontalPodAutoscalers`,
+        value: `${own.toFixed(1)} % of a core`,
+        limit,
+        ratio: own / aimPercent,
+      },
+    ];
   } finally {
     connection.close();
     await troupe.stop();

@@ -1,4 +1,7 @@
-/** Asks over NATS: one at a time and 128 in flight, against bare messages between the same two processes and against the client's own request(), by turns. */
+/**
+ * Measures requests over NATS, with 1 and with 128 in flight. The baselines are plain messages between the same two
+ * processes, and the NATS client's `request()`. The three methods alternate.
+ */
 import { findServer } from '../../test/harness/debian-binary.js';
 import { NatsServer } from '../../test/harness/nats-server.js';
 import type { NatsAnswersRun } from '../bare/nats-answers.js';
@@ -43,15 +46,15 @@ async function compare(
   const rate = (way: Way) => mean(way, (result) => result.perSecond);
   say(`${inFlight} in flight: ${ways.map((way) => `${way} ${perSecond(rate(way))}`).join(', ')}`);
   const ours = {
-    value: perSecond(rate('bus'), 'asks'),
+    value: perSecond(rate('bus'), 'requests'),
     p50: ms(mean('bus', (result) => result.p50Ms)),
     p99: ms(mean('bus', (result) => result.p99Ms)),
   };
   const against = (way: Way, limit: string): Figure => ({
-    name: `requests over NATS, ${inFlight} in flight`,
+    name: `Requests over NATS, ${inFlight} in flight`,
     ...ours,
     limit: `${perSecond(rate(way))} ${limit}`,
     ratio: rate('bus') / rate(way),
   });
-  return [against('bare', 'bare messages'), against('request', 'of request()')];
+  return [against('bare', '(plain messages)'), against('request', "(NATS client's request())")];
 }

@@ -1,6 +1,7 @@
 /**
- * The cluster setting on real nats-server and redis-server (every commit flushed): creates through 1, 2 and 3 hosts beside the embedded setting and beside bare batched
- * Redis commits, and how long a client waits when a host is killed.
+ * Measures a multi-process cluster on real nats-server and redis-server, with every commit flushed: creates through 1,
+ * 2 and 3 hosts, and how long a client waits when a host is killed. The baselines are a single process, and batched
+ * Redis commits alone.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
@@ -54,7 +55,7 @@ export async function cluster(say: (text: string) => void): Promise<readonly Fig
         };
         limits.push((await bare.ask<RedisCommitsResult>(commits)).perSecond);
         say(
-          `${hosts} hosts, round ${round}: ${perSecond(ours.at(-1)!)}, embedded ${perSecond(own.at(-1)!)}, Redis alone ${perSecond(limits.at(-1)!)}; µs of CPU a create: gateway, NATS, Redis, hosts ${cpu.join(', ')}`,
+          `${hosts} hosts, round ${round}: ${perSecond(ours.at(-1)!)}, single process ${perSecond(own.at(-1)!)}, Redis alone ${perSecond(limits.at(-1)!)}; CPU per create in µs (gateway, NATS, Redis, hosts): ${cpu.join(', ')}`,
         );
       }
       figures.push(...figuresOf(hosts, ours, own, limits, latencies));
@@ -80,25 +81,30 @@ function cpuOf({ gateway, nats, redis, hosts }: ClusterProcesses): number[] {
 
 async function creates(load: Program, target: Target): Promise<CreateResult> {
   const result = await load.ask<CreateResult>({ target, ...run } satisfies CreateRun);
-  if (result.failed > 0) throw new Error(`${result.failed} creates were refused`);
+  if (result.failed > 0) throw new Error(`${result.failed} creates were rejected`);
   return result;
 }
 
 function figuresOf(hosts: number, ours: number[], own: number[], limits: number[], latencies: number[]): Figure[] {
   const { p50, p99 } = distributionOf(latencies);
-  const name = `ConfigMap 2 kB through ${hosts} ${hosts === 1 ? 'host' : 'hosts'}`;
+  const name = `Creates of a 2 kB ConfigMap through ${hosts} ${hosts === 1 ? 'host' : 'hosts'}`;
   const ratioTo = (others: readonly number[]) => median(ours.map((value, i) => value / others[i]!));
   const value = perSecond(median(ours));
   return [
     {
-      name: `${name}: creates`,
+      name,
       value,
-      limit: `${perSecond(median(own))} embedded`,
+      limit: `${perSecond(median(own))} (single process)`,
       ratio: ratioTo(own),
       p50: ms(p50),
       p99: ms(p99),
     },
-    { name: `${name}: commits`, value, limit: `${perSecond(median(limits))} Redis alone`, ratio: ratioTo(limits) },
+    {
+      name: `${name}, compared with the store alone`,
+      value,
+      limit: `${perSecond(median(limits))} (Redis commits)`,
+      ratio: ratioTo(limits),
+    },
   ];
 }
 
@@ -118,7 +124,7 @@ async function failOver(
     const result = await loading;
     longest.push(result.latenciesMs.reduce((most, latency) => Math.max(most, latency), 0));
     say(
-      `kill -9 of a host, ${kill + 1}: the slowest create took ${ms(longest.at(-1)!)}, ${result.failed} were refused`,
+      `host kill ${kill + 1} of ${kills}: the slowest create took ${ms(longest.at(-1)!)}, ${result.failed} were rejected`,
     );
     await victim.stop('SIGKILL');
     victim.start();
@@ -127,9 +133,9 @@ async function failOver(
   }
   const { p50, p99 } = distributionOf(longest);
   return {
-    name: 'kill -9 of one of 3 hosts: slowest create',
+    name: 'Slowest create after one of 3 hosts is killed',
     value: ms(median(longest)),
-    limit: '2,000 ms lease',
+    limit: '2,000 ms (lease duration)',
     ratio: median(longest) / 2_000,
     p50: ms(p50),
     p99: ms(p99),

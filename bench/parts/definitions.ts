@@ -1,4 +1,7 @@
-/** What a hundred custom types cost: to create them, until they are discovered, and every other verb beside the same server without them. */
+/**
+ * Measures the cost of 100 CRDs: the time to create them, the time until they are discoverable, and the throughput of
+ * other requests compared with a server without CRDs.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { median } from '../harness/distribution.js';
 import { memoryOf } from '../harness/process-facts.js';
@@ -24,12 +27,12 @@ type Asked = (typeof asked)[number];
 type Rates = Readonly<Record<Asked, number[]>>;
 
 const titles: Readonly<Record<Asked, string>> = {
-  create: 'creates of ConfigMaps',
-  update: 'updates',
-  apply: 'server-side applies',
-  get: 'gets',
-  list: `lists of ${pods} pods`,
-  watch: `deliveries to ${watchers} watchers`,
+  create: 'ConfigMap creates',
+  update: 'Updates',
+  apply: 'Server-side applies',
+  get: 'Gets',
+  list: `Lists of ${pods} pods`,
+  watch: `Events delivered to ${watchers} watchers`,
 };
 
 interface Side {
@@ -51,7 +54,7 @@ export async function manyDefinitions(say: (text: string) => void): Promise<read
     const { createdMs, discoveredMs } = await defined(all.troupe);
     const heavier = memoryOf(all.troupe.pid).pssMb - weight;
     say(
-      `${definitions} definitions: created in ${ms(createdMs)}, discovered ${ms(discoveredMs)} after the last, ${Math.round(heavier)} MB`,
+      `${definitions} CRDs: created in ${ms(createdMs)}, discoverable ${ms(discoveredMs)} later, ${Math.round(heavier)} MB`,
     );
     for (const { troupe } of [none, all]) await filled(troupe);
     for (let round = -1; round < rounds; round++) {
@@ -64,19 +67,19 @@ export async function manyDefinitions(say: (text: string) => void): Promise<read
     }
     return [
       {
-        name: `${definitions} definitions: created`,
+        name: `Time to create ${definitions} CRDs`,
         value: ms(createdMs),
-        note: `one after the other; ${Math.round(heavier)} MB more`,
+        note: `created sequentially; they add ${Math.round(heavier)} MB of memory`,
       },
       {
-        name: `${definitions} definitions: discovered after the last`,
+        name: `Time until the last of ${definitions} CRDs is discoverable`,
         value: ms(discoveredMs),
         note: 'in discovery and OpenAPI',
       },
       ...asked.map((name) => ({
-        name: `${titles[name]}, ${definitions} definitions`,
+        name: `${titles[name]}, with ${definitions} CRDs installed`,
         value: perSecond(median(all.rates[name])),
-        limit: `${perSecond(median(none.rates[name]))} without`,
+        limit: `${perSecond(median(none.rates[name]))} (no CRDs)`,
         ratio: median(all.rates[name].map((rate, i) => rate / none.rates[name][i]!)),
       })),
     ];
@@ -160,6 +163,6 @@ async function rateOf(program: Program, target: VerbRun['target'], verb: Verb): 
     measuredMs,
     path: pathOf.pod,
   } satisfies VerbRun);
-  if (failed > 0) throw new Error(`${failed} of ${verb} were refused`);
+  if (failed > 0) throw new Error(`${failed} ${verb} requests were rejected`);
   return rate;
 }

@@ -1,4 +1,7 @@
-/** Docker pods from apply to Running, one and a burst, beside what Docker itself takes to create and start as many sandboxes and containers. Interleaved. */
+/**
+ * Measures the time from creating Docker pods until they run, for one pod and for a burst. The baseline is the time
+ * that Docker takes to create and start as many sandboxes and containers. The two alternate.
+ */
 import type Docker from 'dockerode';
 import { putBusyboxImage } from '../../node-agent/containers/docker-local-image.js';
 import { distributionOf, median } from '../harness/distribution.js';
@@ -18,7 +21,7 @@ const pods = '/api/v1/namespaces/default/pods';
 
 export async function docker(say: (text: string) => void): Promise<readonly Figure[]> {
   const socketPath = dockerSocket();
-  if (!socketPath) return [{ name: 'Docker pods', value: 'skipped', note: 'no Docker Engine answers' }];
+  if (!socketPath) return [{ name: 'Docker pods', value: 'skipped', note: 'no Docker Engine is reachable' }];
   await putBusyboxImage({ socketPath }, image, {
     busybox: '/bin/busybox',
     files: {},
@@ -32,20 +35,20 @@ export async function docker(say: (text: string) => void): Promise<readonly Figu
     for (let round = 0; round < rounds; round++) {
       bareOne!.push(await bare(engine(), 1));
       oursOne!.push(await ours(connection, counter, `one-${round}`, 1));
-      say(`one pod, round ${round + 1}: bare ${ms(bareOne!.at(-1)!)}, Troupe ${ms(oursOne!.at(-1)!)}`);
+      say(`one pod, round ${round + 1}: Docker alone ${ms(bareOne!.at(-1)!)}, Troupe ${ms(oursOne!.at(-1)!)}`);
     }
     for (let round = 0; round < Math.min(2, rounds); round++) {
       bareBurst!.push(await bare(engine(), burst));
       oursBurst!.push(await ours(connection, counter, `burst-${round}`, burst));
-      say(`burst, round ${round + 1}: bare ${ms(bareBurst!.at(-1)!)}, Troupe ${ms(oursBurst!.at(-1)!)}`);
+      say(`burst, round ${round + 1}: Docker alone ${ms(bareBurst!.at(-1)!)}, Troupe ${ms(oursBurst!.at(-1)!)}`);
     }
   } finally {
     connection.close();
     await troupe.stop();
   }
   return [
-    figure('one Docker pod: apply to Running', oursOne!, bareOne!),
-    figure(`${burst} Docker pods: apply to all Running`, oursBurst!, bareBurst!),
+    figure('Time until one Docker pod is Running', oursOne!, bareOne!),
+    figure(`Time until ${burst} Docker pods are Running`, oursBurst!, bareBurst!),
   ];
 }
 
@@ -99,7 +102,7 @@ function figure(name: string, tookMs: number[], bareMs: readonly number[]): Figu
   return {
     name,
     value: ms(median(tookMs)),
-    limit: `${ms(median(bareMs))} two create + start each`,
+    limit: `${ms(median(bareMs))} (Docker alone, two containers per pod)`,
     ratio: median(tookMs.map((value, i) => value / bareMs[i]!)),
     p50: ms(spread.p50),
     p99: ms(spread.p99),

@@ -1,4 +1,4 @@
-/** What a request costs that comes in by the edge, beside HAProxy with a file written by hand. */
+/** Measures the cost of a request through the ingress proxy, compared with HAProxy with a minimal configuration. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,7 +54,7 @@ rules: [{ host: ${HOST}, http: { paths: [{ path: /cart, pathType: Prefix, backen
 
 export async function edge(say: (text: string) => void): Promise<readonly Figure[]> {
   const { binary: program } = findServer('haproxy');
-  if (program === undefined) return [{ name: 'HTTP from outside', value: 'skipped', note: 'no haproxy' }];
+  if (program === undefined) return [{ name: 'Ingress proxy', value: 'skipped', note: 'haproxy is not installed' }];
   // A terminal's signals reach no HAProxy; these are ended at the exit.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-bench-edge-'));
@@ -131,16 +131,17 @@ async function measured(port: number, pid: number, forMs: number): Promise<Round
 function figuresOf(own: readonly Round[], others: readonly Round[]): Figure[] {
   const medianOf = (rounds: readonly Round[], of: keyof Round) => median(rounds.map((round) => round[of]));
   const interval = (of: keyof Round) => intervalOf(own.map((round, i) => round[of] / others[i]![of]));
-  const span = (of: keyof Round) => `95 %: ${interval(of).low.toFixed(3)} to ${interval(of).high.toFixed(3)}`;
+  const span = (of: keyof Round) =>
+    `95 % interval of the ratio: ${interval(of).low.toFixed(3)} to ${interval(of).high.toFixed(3)}`;
   const micros = (rounds: readonly Round[]) => `${medianOf(rounds, 'cpuMicros').toFixed(1)} µs`;
   return [
     {
-      name: `requests through an Ingress, ${CLIENTS} keep-alive connections`,
+      name: `Requests through an Ingress, ${CLIENTS} keep-alive connections`,
       value: perSecond(medianOf(own, 'perSecond')),
-      limit: `${perSecond(medianOf(others, 'perSecond'))} HAProxy by hand`,
+      limit: `${perSecond(medianOf(others, 'perSecond'))} (minimal HAProxy configuration)`,
       ratio: interval('perSecond').ratio,
       p99: ms(medianOf(own, 'p99Ms')),
-      note: `${span('perSecond')}; by hand: p99 ${ms(medianOf(others, 'p99Ms'))}`,
+      note: `${span('perSecond')}; baseline p99 ${ms(medianOf(others, 'p99Ms'))}`,
     },
     {
       name: 'HAProxy CPU time per request',
@@ -153,7 +154,11 @@ function figuresOf(own: readonly Round[], others: readonly Round[]): Figure[] {
 }
 
 const hostFigures = ({ memoryMb, hostMs, serviceMs, podMs, reloadedMs }: ManyHosts): Figure[] => [
-  { name: `adding a host to ${HOSTS} with certificates`, value: ms(hostMs), note: `adding a pod: ${ms(podMs)}` },
-  { name: 'adding a Service to them', value: ms(serviceMs), note: `a change that needs a reload: ${ms(reloadedMs)}` },
-  { name: "HAProxy's memory for them", value: `${Math.round(memoryMb)} MB` },
+  { name: `Time to add a host to ${HOSTS} TLS hosts`, value: ms(hostMs), note: `adding a pod: ${ms(podMs)}` },
+  {
+    name: `Time to add a Service with ${HOSTS} TLS hosts`,
+    value: ms(serviceMs),
+    note: `a change that needs a reload: ${ms(reloadedMs)}`,
+  },
+  { name: `HAProxy memory for ${HOSTS} TLS hosts`, value: `${Math.round(memoryMb)} MB` },
 ];

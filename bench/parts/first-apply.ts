@@ -1,4 +1,7 @@
-/** What somebody sees who has just started a cluster of 5,000 simulated nodes: kubectl's own time counts, and little of the server's code is optimized yet. */
+/**
+ * Measures the first `kubectl apply` on a newly started cluster of 5,000 simulated nodes. The time includes kubectl's
+ * own, and little of the server's code has been optimized yet.
+ */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +19,7 @@ const nodes = Number(process.env['BENCH_NODES'] ?? 5_000);
 const pods = 10_000;
 
 /** A start goes on after its ready line: controllers look at all nodes, and each node gets a range for its pods. */
-const moments = { 'right after startup': 0, 'ten seconds later': 10_000 };
+const moments = { 'right after startup': 0, '10 s after startup': 10_000 };
 
 export async function firstApply(say: (text: string) => void): Promise<readonly Figure[]> {
   const all = Object.entries(moments).map(([name, waitMs]) => ({ name, waitMs, times: new Array<number>() }));
@@ -34,9 +37,9 @@ export async function firstApply(say: (text: string) => void): Promise<readonly 
       }
     }
   return all.map(({ name, times }) => ({
-    name: `kubectl apply of ${pods} replicas on ${nodes} new nodes, ${name}: all ready`,
+    name: `Time from kubectl apply until ${pods} pods are ready on ${nodes} nodes, ${name}`,
     value: ms(median(times)),
-    note: `from ${ms(Math.min(...times))} to ${ms(Math.max(...times))}`,
+    note: `range: ${ms(Math.min(...times))} to ${ms(Math.max(...times))}`,
   }));
 }
 

@@ -1,4 +1,4 @@
-/** Deployments of ever more pods on 5,000 simulated nodes: what a pod costs must not depend on how many there are. */
+/** Measures Deployments of increasing size on 5,000 simulated nodes. The cost per pod must not depend on the size. */
 import { median } from '../harness/distribution.js';
 import { type Figure, ms } from '../harness/report.js';
 import { SimulatedCluster } from '../harness/simulated-cluster.js';
@@ -65,10 +65,10 @@ function figureOf(pods: number, all: readonly Grown[]): Figure {
   const costs = (count: number) => all.filter((grown) => grown.pods === count).map((grown) => grown.cpuMs / count);
   const each = median(costs(pods));
   return {
-    name: `Deployment of ${pods} on ${nodes} nodes: all ready`,
+    name: `Time until a Deployment of ${pods} pods is ready on ${nodes} nodes`,
     value: ms(median(own.map(({ readyMs }) => readyMs))),
     ...(pods !== first && {
-      limit: `${ms(median(costs(first)))} a pod of ${first}`,
+      limit: `${ms(median(costs(first)))} (CPU per pod with ${first} pods)`,
       ratio: each / median(costs(first)),
     }),
     note: `all bound after ${ms(median(own.map(({ boundMs }) => boundMs)))}; ${ms(each)} of control-plane CPU per pod`,

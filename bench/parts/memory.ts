@@ -1,4 +1,4 @@
-/** What the process weighs a minute after kubectl's explain, apply and get of five kinds. */
+/** Measures the server's memory one minute after `kubectl explain`, `apply`, and `get` of five kinds. */
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -32,21 +32,21 @@ export async function memory(say: (text: string) => void): Promise<readonly Figu
   const bare = execFile(process.execPath, ['-e', bareProgram]);
   try {
     await useKubectl(troupe);
-    say(`kubectl has explained, applied and got; waiting ${settleMs / 1000} s`);
+    say(`ran kubectl explain, apply and get; waiting ${settleMs / 1000} s`);
     await pause(settleMs);
     const ours = memoryOf(troupe.pid);
     const limit = memoryOf(bare.pid!);
     return [
       {
-        name: `memory, ${runtime} runtime: RSS`,
+        name: `Idle memory (RSS), ${runtime} runtime`,
         value: mb(ours.rssMb),
-        limit: `${mb(limit.rssMb)} node with http2`,
+        limit: `${mb(limit.rssMb)} (empty Node.js HTTP/2 server)`,
         ratio: ours.rssMb / limit.rssMb,
       },
       {
-        name: `memory, ${runtime} runtime: PSS`,
+        name: `Idle memory (PSS), ${runtime} runtime`,
         value: mb(ours.pssMb),
-        limit: `${mb(limit.pssMb)} node with http2`,
+        limit: `${mb(limit.pssMb)} (empty Node.js HTTP/2 server)`,
         ratio: ours.pssMb / limit.pssMb,
       },
     ];

@@ -1,4 +1,7 @@
-/** What the service network of a node costs, on networks of its own: rules of 10,000 Services, the speed between pods, and DNS queries. */
+/**
+ * Measures a node's Service networking in separate network namespaces: rules for 10,000 Services, throughput between
+ * pods, and DNS queries.
+ */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -18,12 +21,12 @@ export async function network(say: (text: string) => void): Promise<readonly Fig
   if (why) return [{ name: 'Service networking', value: 'skipped', note: why }];
   say('10,000 Services');
   const many = await alone<ManyServices>('many-services.js');
-  say('two pods');
+  say('throughput between two pods');
   const speeds = await alone<Speeds>('two-pods.js');
   const noCluster = whyNoCluster();
-  say(noCluster ?? 'nodes that follow Services');
+  say(noCluster ?? 'propagation of Service changes to nodes');
   const followed = noCluster === undefined ? await alone<Followed>('following-nodes.js') : undefined;
-  say('CoreDNS and kube-proxy from Go modules, which takes minutes the first time');
+  say('building CoreDNS and kube-proxy from Go modules, which takes minutes the first time');
   const [coreDns, kubeProxy] = [
     goProgram('coredns', 'bench/network/coredns'),
     goProgram('kube-proxy', 'test/oracle/kubernetes/go', 'k8s.io/kubernetes/cmd/kube-proxy'),
@@ -60,55 +63,59 @@ function figuresOf({ loadMs, bareLoadMs, changesMs, bareChangesMs, memoryMb }: M
   const changes = distributionOf([...changesMs]);
   return [
     {
-      name: '10,000 Services with 3 endpoints: until the rules apply',
+      name: 'Time to load the rules of 10,000 Services with 3 endpoints each',
       value: ms(loadMs),
-      limit: `${ms(bareLoadMs)} nft alone`,
+      limit: `${ms(bareLoadMs)} (nft alone)`,
       ratio: loadMs / bareLoadMs,
     },
     {
-      name: 'a change to one of them',
+      name: 'Time to change one of 10,000 Services',
       value: ms(changes.p50),
-      limit: `${ms(median(bareChangesMs))} a new nft`,
+      limit: `${ms(median(bareChangesMs))} (a new nft process)`,
       ratio: changes.p50 / median(bareChangesMs),
       p50: ms(changes.p50),
       p99: ms(changes.p99),
     },
-    { name: 'agent memory for them', value: `${Math.round(memoryMb)} MB` },
+    { name: 'Agent memory for 10,000 Services', value: `${Math.round(memoryMb)} MB` },
   ];
 }
 
 function delaysOf({ nodes, halfMs, allMs, realMs }: Followed): Figure[] {
   const figure = (where: string, delays: readonly number[]): Figure => {
     const { p50, p99 } = distributionOf([...delays]);
-    return { name: `from a change until the rule applies on ${where}`, value: ms(p50), p50: ms(p50), p99: ms(p99) };
+    return { name: `Time until a Service change applies on ${where}`, value: ms(p50), p50: ms(p50), p99: ms(p99) };
   };
-  return [figure(`half of ${nodes} nodes`, halfMs), figure('all of them', allMs), figure('a real one', realMs)];
+  return [
+    figure(`half of ${nodes} simulated nodes`, halfMs),
+    figure(`all ${nodes} simulated nodes`, allMs),
+    figure('a real node', realMs),
+  ];
 }
 
 function speedsOf({ bare, beside, byService }: Speeds): Figure[] {
-  const limit = `${Math.round(median(bare))} MB/s without rules`;
+  const limit = `${Math.round(median(bare))} MB/s (no rules)`;
   const figure = (name: string, speeds: readonly number[]): Figure => ({
     name,
     value: `${Math.round(median(speeds))} MB/s`,
     limit,
     ratio: median(speeds.map((speed, i) => speed / bare[i]!)),
   });
-  return [figure('from pod to pod', beside), figure('the same by a Service', byService)];
+  return [figure('Throughput from pod to pod', beside), figure('Throughput through a Service', byService)];
 }
 
 const othersOf = ({ loadMs, changesMs }: KubeProxyTimes): Figure[] => [
-  { name: 'the same 10,000 Services with kube-proxy, from its start', value: ms(loadMs) },
-  { name: 'a change to one of them with kube-proxy', value: ms(median(changesMs)) },
+  { name: 'kube-proxy: time from its start until 10,000 Services are loaded', value: ms(loadMs) },
+  { name: 'kube-proxy: time to change one of 10,000 Services', value: ms(median(changesMs)) },
 ];
 
 function namesOf({ own, coreDns }: DnsSpeeds): Figure[] {
   const rate = (some: readonly number[]) => `${Math.round(median(some))}/s`;
   const cost = (some: readonly number[]) => `${median(some).toFixed(1)} µs`;
   const beside = (some: readonly number[], others: readonly number[] | undefined, say: typeof rate) =>
-    others && { limit: `${say(others)} CoreDNS`, ratio: median(some) / median(others) };
+    others && { limit: `${say(others)} (CoreDNS)`, ratio: median(some) / median(others) };
   return [
     {
-      name: 'answers of DNS',
+      name: 'DNS queries',
       value: rate(own.perSecond),
       ...beside(own.perSecond, coreDns?.perSecond, rate),
     },

@@ -1,4 +1,7 @@
-/** 100,000 objects of 2 kB, with labels and managedFields: what the process weighs, its longest major collection, and how soon a restart serves them. */
+/**
+ * Measures a server with 100,000 objects of 2 kB, with labels and managedFields: its memory, its longest major garbage
+ * collection, and how soon it serves the objects after a restart.
+ */
 import { rmSync } from 'node:fs';
 import { ageStore } from '../harness/aged-store.js';
 import { median } from '../harness/distribution.js';
@@ -28,7 +31,7 @@ export async function manyObjects(say: (text: string) => void): Promise<readonly
     const afterFill = memoryOf(filled.pid);
     const pauses = [...filled.output.matchAll(majorPause)].map(([, took]) => Number(took));
     say(
-      `filled: RSS ${mb(afterFill.rssMb)}, of which files ${mb(afterFill.fileMb)}; major collections ${pauses.join(', ')} ms`,
+      `objects created: RSS ${mb(afterFill.rssMb)}, of which file-backed ${mb(afterFill.fileMb)}; major collections ${pauses.join(', ')} ms`,
     );
     await Promise.all([load.stop(), filled.stop()]);
     const fresh = await restarts(data, 'restart', say);
@@ -37,20 +40,20 @@ export async function manyObjects(say: (text: string) => void): Promise<readonly
     const name = `${objects.toLocaleString('en-US')} objects of 2 kB`;
     return [
       {
-        name: `${name}: memory`,
+        name: `Memory after creating ${name}`,
         value: mb(afterFill.rssMb - afterFill.fileMb),
-        note: `without the store's file, which the kernel caches; after a restart ${mb(median(fresh.memoryMb))}: objects are read when they are asked for`,
+        note: `excludes the page cache of the store's file; ${mb(median(fresh.memoryMb))} after a restart, since objects are loaded on demand`,
       },
       {
-        name: `${name}: longest major collection`,
+        name: `Longest major GC pause while creating ${name}`,
         value: ms(Math.max(0, ...pauses)),
-        note: `${pauses.length} while they were created`,
+        note: `${pauses.length} major collections`,
       },
-      { name: `${name}: restart until they are listed`, value: ms(median(fresh.servedMs)) },
+      { name: `Time from a restart to the first list page, ${name}`, value: ms(median(fresh.servedMs)) },
       {
-        name: `${name}: the same a day later`,
+        name: `Time from a restart to the first list page, ${name}, one day old`,
         value: ms(median(aged.servedMs)),
-        note: 'when the log no longer holds them',
+        note: 'the change log no longer contains the objects',
       },
     ];
   } finally {
@@ -74,7 +77,7 @@ async function restarts(data: string, name: string, say: (text: string) => void)
     const { rssMb, fileMb } = memoryOf(troupe.pid);
     memoryMb.push(rssMb - fileMb);
     say(
-      `${name} ${round}: ready ${ms(troupe.readyMs)}, served ${ms(servedMs.at(-1)!)}, RSS ${mb(rssMb)}, of which files ${mb(fileMb)}`,
+      `${name} ${round}: ready ${ms(troupe.readyMs)}, served ${ms(servedMs.at(-1)!)}, RSS ${mb(rssMb)}, of which file-backed ${mb(fileMb)}`,
     );
     await troupe.stop();
   }
@@ -85,5 +88,5 @@ async function asked(troupe: TroupeServer, path: string): Promise<void> {
   const connection = await H2Connection.open(troupe.target);
   const list = (await answerOf(connection, path)) as { items: readonly unknown[] };
   connection.close();
-  if (list.items.length === 0) throw new Error('nothing is listed');
+  if (list.items.length === 0) throw new Error(`the list ${path} is empty`);
 }

@@ -1,4 +1,7 @@
-/** Fenced commits to Redis against bare pipelined writes of the same bytes to the same server, at each durability, by turns. */
+/**
+ * Measures fenced commits to Redis at each durability level. The baseline is pipelined writes of the same bytes to the
+ * same server. The two alternate.
+ */
 import { Redis } from 'ioredis';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -57,12 +60,12 @@ async function compare(server: RedisServer, durability: Durability, say: (text: 
   }
   await store.close();
   bare.disconnect();
-  const name = `commits to Redis at durability ${durability.level}, ${batch} per batch, ${body.length} bytes`;
-  say(`${name}: ${perSecond(totals.ours / rounds)} of ${perSecond(totals.bare / rounds)}`);
+  const name = `Commits to Redis at durability ${durability.level}, ${batch} per batch, ${body.length} bytes`;
+  say(`${name}: ${perSecond(totals.ours / rounds)}, baseline ${perSecond(totals.bare / rounds)}`);
   return {
     name,
     value: perSecond(totals.ours / rounds),
-    limit: `${perSecond(totals.bare / rounds)} pipelined HSET`,
+    limit: `${perSecond(totals.bare / rounds)} (pipelined HSET)`,
     ratio: totals.ours / totals.bare,
   };
 }

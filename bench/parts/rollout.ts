@@ -1,4 +1,7 @@
-/** A Deployment of 1,000 simulated pods, from its creation until all are ready. Every state of every pod is committed on the way, so bare commits are the limit. */
+/**
+ * Measures a Deployment of 1,000 simulated pods, from its creation until all pods are ready. Every state of every pod
+ * is committed, so the baseline is the store's commit rate.
+ */
 import { distributionOf, median } from '../harness/distribution.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
 import { SimulatedCluster } from '../harness/simulated-cluster.js';
@@ -27,7 +30,9 @@ export async function rollout(say: (text: string) => void): Promise<readonly Fig
       await pods.until(replicas);
       tookMs.push(performance.now() - startedAt);
       for (const at of pods.seen.values()) ages.push(at - startedAt);
-      say(`round ${round + 1}: ${replicas} pods after ${ms(tookMs.at(-1)!)}; bare ${Math.round(bare.at(-1)!)} pods/s`);
+      say(
+        `round ${round + 1}: ${replicas} pods after ${ms(tookMs.at(-1)!)}; baseline ${Math.round(bare.at(-1)!)} pods/s`,
+      );
       await remove(connection, `${deployments}/web-${round}?propagationPolicy=Background`);
       await pods.until(0);
     }
@@ -62,18 +67,18 @@ function figuresOf(tookMs: readonly number[], bare: readonly number[], ages: num
   const rates = tookMs.map((took) => (replicas / took) * 1000);
   return [
     {
-      name: `Deployment of ${replicas}: all ready`,
+      name: `Time until a Deployment of ${replicas} pods is ready`,
       value: ms(median(tookMs)),
       p50: ms(spread.p50),
       p99: ms(spread.p99),
-      note: `the first ${ms(tookMs[0]!)}`,
+      note: `first round: ${ms(tookMs[0]!)}`,
     },
     {
-      name: `Deployment of ${replicas}: pods`,
+      name: `Pods made ready per second in a Deployment of ${replicas}`,
       value: perSecond(median(rates)),
-      limit: `${perSecond(median(bare))} Redis`,
+      limit: `${perSecond(median(bare))} (Redis commits alone)`,
       ratio: median(rates.map((rate, i) => rate / bare[i]!)),
-      note: `limit: ${commitsPerPod} commits a pod`,
+      note: `the baseline assumes ${commitsPerPod} commits per pod`,
     },
   ];
 }

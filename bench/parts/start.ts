@@ -1,4 +1,7 @@
-/** From starting the process to being ready, with an empty store and with 10,000 objects; the limit is a Node process with a TLS server in it. */
+/**
+ * Measures the time from process start until ready, with an empty store and with 10,000 objects. The baseline is a
+ * Node.js process that only starts a TLS server.
+ */
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { median, distributionOf } from '../harness/distribution.js';
@@ -20,13 +23,13 @@ export async function start(say: (text: string) => void): Promise<readonly Figur
       empty.push(await readyMs());
       full.push(await readyMs(filled));
       say(
-        `round ${round + 1}: bare ${ms(bare.at(-1)!)}, empty ${ms(empty.at(-1)!)}, ${objects} objects ${ms(full.at(-1)!)}`,
+        `round ${round + 1}: baseline ${ms(bare.at(-1)!)}, empty ${ms(empty.at(-1)!)}, ${objects} objects ${ms(full.at(-1)!)}`,
       );
     }
   } finally {
     rmSync(filled, { recursive: true, force: true });
   }
-  return [figure('ready, empty', empty, bare), figure(`ready, ${objects} objects`, full, bare)];
+  return [figure('Startup time, empty store', empty, bare), figure(`Startup time, ${objects} objects`, full, bare)];
 }
 
 async function readyMs(data?: string): Promise<number> {
@@ -59,7 +62,7 @@ function figure(name: string, tookMs: number[], bare: readonly number[]): Figure
   return {
     name,
     value: ms(value),
-    limit: `${ms(median(bare))} node with a TLS server`,
+    limit: `${ms(median(bare))} (empty Node.js HTTP/2 server)`,
     ratio: value / median(bare),
     p50: ms(spread.p50),
     p99: ms(spread.p99),

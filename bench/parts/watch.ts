@@ -1,4 +1,4 @@
-/** A thousand watchers over TLS: how many events a second they get under load, and how late they get one at 100 changes a second. */
+/** Measures 1,000 watchers over TLS: events per second under load, and event latency at 100 changes per second. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Distribution, distributionOf, median } from '../harness/distribution.js';
 import { Program } from '../harness/program.js';
@@ -56,7 +56,7 @@ async function measure(protocol: 'h2' | 'h1', programs: Programs, say: (text: st
       late.push(...paced.latenciesMs);
       ours.push(await underLoad(programs));
     });
-    say(`${protocol} round ${round + 1}: bare ${Math.round(bare.at(-1)!)}/s, Troupe ${Math.round(ours.at(-1)!)}/s`);
+    say(`${protocol} round ${round + 1}: baseline ${Math.round(bare.at(-1)!)}/s, Troupe ${Math.round(ours.at(-1)!)}/s`);
   }
   return figuresOf(protocol === 'h2' ? 'HTTP/2' : 'HTTP/1.1', bare, ours, distributionOf(late));
 }
@@ -119,17 +119,17 @@ async function underChanges({ troupe, paced, watch: program }: Programs): Promis
 function figuresOf(name: string, bare: readonly number[], ours: readonly number[], late: Distribution): Figure[] {
   return [
     {
-      name: `${watchers} watchers, ${name}: deliveries under load`,
+      name: `Events delivered to ${watchers} watchers, ${name}`,
       value: perSecond(median(ours)),
-      limit: `${perSecond(median(bare))} shared buffers`,
+      limit: `${perSecond(median(bare))} (server that sends prebuilt buffers)`,
       ratio: median(ours.map((value, i) => value / bare[i]!)),
     },
     {
-      name: `${watchers} watchers, ${name}: age at ${changesPerSecond} changes/s`,
+      name: `Event latency (p99) for ${watchers} watchers at ${changesPerSecond} changes/s, ${name}`,
       value: ms(late.p99),
       p50: ms(late.p50),
       p99: ms(late.p99),
-      note: 'from sending the create to the event: the commit is in it',
+      note: 'from sending the create until its event arrives, including the commit',
     },
   ];
 }

@@ -1,4 +1,7 @@
-/** What the controllers of workloads are asked most, beside what the commits alone cost, and beside Kubernetes' own where its programs are on the PATH. */
+/**
+ * Measures common tasks of the workload controllers. The baselines are the cost of the commits alone, and Kubernetes
+ * itself if its binaries are on the PATH.
+ */
 import { commitsOf } from '../harness/commits.js';
 import { median } from '../harness/distribution.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';
@@ -15,7 +18,7 @@ import { type Workload, workloadsOf } from '../load/workloads.js';
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const scale = { jobs: 1_000, members: 200, nodes: Number(process.env['BENCH_NODES'] ?? 5_000) };
 const podBytes = 3_000;
-const WITH_STAND_INS = '  single process, with stand-in kubelets';
+const WITH_STAND_INS = '  The same in a single process, with stand-in kubelets';
 
 /** Troupe or Kubernetes. */
 interface Cluster {
@@ -40,7 +43,7 @@ interface Life {
 
 export async function workloads(say: (text: string) => void): Promise<readonly Figure[]> {
   const missing = missingPrograms();
-  if (missing.length > 0) say(`not beside Kubernetes: the PATH has no ${missing.join(', ')}`);
+  if (missing.length > 0) say(`skipping the comparison with Kubernetes: not found on the PATH: ${missing.join(', ')}`);
   const [ours, alike, theirs, bare]: [Life[], Life[], Life[], number[]] = [[], [], [], []];
   for (let round = 1; round <= rounds; round++) {
     const sayOf = (who: string) => (text: string) => say(`round ${round}, ${who}: ${text}`);
@@ -52,12 +55,14 @@ export async function workloads(say: (text: string) => void): Promise<readonly F
   }
   const times = workloadsOf(scale).flatMap(({ name }, i) => [
     besideCommits(name, medianOf(ours, i), median(bare)),
-    ...(theirs.length > 0 ? [besideKubernetes('  the same', medianOf(ours, i), medianOf(theirs, i))] : []),
+    ...(theirs.length > 0
+      ? [besideKubernetes('  The same, compared with Kubernetes', medianOf(ours, i), medianOf(theirs, i))]
+      : []),
     besideKubernetes(WITH_STAND_INS, medianOf(alike, i), theirs.length > 0 ? medianOf(theirs, i) : undefined),
   ]);
   return [
     ...times,
-    memoryFigure('memory after all that (PSS)', ours, theirs),
+    memoryFigure('Memory after all workloads (PSS)', ours, theirs),
     memoryFigure(WITH_STAND_INS, alike, theirs),
   ];
 }
@@ -109,8 +114,8 @@ function medianOf(lives: readonly Life[], workload: number): Spent {
 
 function besideCommits(name: string, { tookMs, cpuMs: spentMs, commits }: Spent, barePerSecond: number): Figure {
   const bareMs = (commits / barePerSecond) * 1_000;
-  const note = `${ms(spentMs)} of CPU; limit: ${commits} commits`;
-  return { name, value: ms(tookMs), limit: `${ms(bareMs)} Redis`, ratio: bareMs / tookMs, note };
+  const note = `${ms(spentMs)} of CPU; ${commits} commits`;
+  return { name, value: ms(tookMs), limit: `${ms(bareMs)} (Redis commits alone)`, ratio: bareMs / tookMs, note };
 }
 
 /** The ratio says how many times as fast Troupe is. */
@@ -119,14 +124,14 @@ function besideKubernetes(name: string, ours: Spent, theirs: Spent | undefined):
   return {
     name,
     value: ms(ours.tookMs),
-    limit: `${ms(theirs.tookMs)} Kubernetes`,
+    limit: `${ms(theirs.tookMs)} (Kubernetes)`,
     ratio: theirs.tookMs / ours.tookMs,
-    note: `${ms(theirs.cpuMs)} of CPU there, ${(theirs.cpuMs / ours.cpuMs).toFixed(1)} times as much`,
+    note: `Kubernetes used ${ms(theirs.cpuMs)} of CPU, ${(theirs.cpuMs / ours.cpuMs).toFixed(1)} times as much`,
   };
 }
 
 function memoryFigure(name: string, ours: readonly Life[], theirs: readonly Life[]): Figure {
   const mbOf = (lives: readonly Life[]) => Math.round(median(lives.map(({ memoryMb }) => memoryMb)));
-  const beside = theirs.length > 0 && { limit: `${mbOf(theirs)} MB Kubernetes`, ratio: mbOf(ours) / mbOf(theirs) };
+  const beside = theirs.length > 0 && { limit: `${mbOf(theirs)} MB (Kubernetes)`, ratio: mbOf(ours) / mbOf(theirs) };
   return { name, value: `${mbOf(ours)} MB`, ...beside };
 }
