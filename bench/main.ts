@@ -7,23 +7,23 @@ import { type Figure, type Part, tableOf } from './harness/report.js';
 import { describeMachine, resultsPage, splitPage, writeResults } from './harness/results-page.js';
 
 const parts: Readonly<Record<string, () => Promise<Part>>> = {
-  api: async () => (await import('./parts/api.js')).api,
-  watch: async () => (await import('./parts/watch.js')).watch,
-  rollout: async () => (await import('./parts/rollout.js')).rollout,
-  growth: async () => (await import('./parts/growth.js')).growth,
-  'first-apply': async () => (await import('./parts/first-apply.js')).firstApply,
-  workloads: async () => (await import('./parts/workloads.js')).workloads,
-  autoscalers: async () => (await import('./parts/autoscalers.js')).autoscaling,
-  docker: async () => (await import('./parts/docker.js')).docker,
-  memory: async () => (await import('./parts/memory.js')).memory,
-  network: async () => (await import('./parts/network.js')).network,
-  edge: async () => (await import('./parts/edge.js')).edge,
-  start: async () => (await import('./parts/start.js')).start,
-  objects: async () => (await import('./parts/objects.js')).manyObjects,
-  definitions: async () => (await import('./parts/definitions.js')).manyDefinitions,
-  bus: async () => (await import('./parts/bus.js')).bus,
-  redis: async () => (await import('./parts/redis.js')).redis,
-  cluster: async () => (await import('./parts/cluster.js')).cluster,
+  api: async () => (await import('./benchmarks/api.js')).api,
+  watch: async () => (await import('./benchmarks/watch.js')).watch,
+  rollout: async () => (await import('./benchmarks/rollout.js')).rollout,
+  growth: async () => (await import('./benchmarks/growth.js')).growth,
+  'first-apply': async () => (await import('./benchmarks/first-apply.js')).firstApply,
+  workloads: async () => (await import('./benchmarks/workloads.js')).workloads,
+  autoscalers: async () => (await import('./benchmarks/autoscalers.js')).autoscaling,
+  docker: async () => (await import('./benchmarks/docker.js')).docker,
+  memory: async () => (await import('./benchmarks/memory.js')).memory,
+  network: async () => (await import('./benchmarks/network.js')).network,
+  edge: async () => (await import('./benchmarks/ingress-proxy.js')).edge,
+  start: async () => (await import('./benchmarks/start.js')).start,
+  objects: async () => (await import('./benchmarks/objects.js')).manyObjects,
+  definitions: async () => (await import('./benchmarks/definitions.js')).manyDefinitions,
+  bus: async () => (await import('./benchmarks/bus.js')).bus,
+  redis: async () => (await import('./benchmarks/redis.js')).redis,
+  cluster: async () => (await import('./benchmarks/cluster.js')).cluster,
 };
 
 await main(process.argv.slice(2));
@@ -37,7 +37,7 @@ async function main(args: readonly string[]): Promise<void> {
   if (values.beside === undefined) return runParts(asked, values.write);
   if (values.write) throw new Error('--write cannot be combined with --beside');
   const { beside } = await import('./beside/main.js');
-  const { besideParts } = await import('./beside/parts.js');
+  const { besideParts } = await import('./beside/comparisons.js');
   const options = {
     commit: values.beside,
     limitPercent: values.limit === undefined ? undefined : Number(values.limit),

@@ -67,7 +67,7 @@ function main([command = 'up', ...rest]) {
     'check-ipvs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'ipvs'],
     'check-nfs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'nfs'],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
-    'check-life': [path.join(root, 'build', 'test', 'life', 'main.js')],
+    'check-life': [path.join(root, 'build', 'test', 'lifecycle', 'main.js')],
     'check-operations': [path.join(root, 'build', 'test', 'operations', 'main.js')],
     'check-packages': [path.join(root, 'build', 'test', 'packages', 'main.js')],
     'check-store': [path.join(root, 'build', 'test', 'store-faults', 'main.js')],

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { open } from 'lmdb';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 
 export interface LmdbRun {
   readonly bodyBytes: number;

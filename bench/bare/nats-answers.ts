@@ -4,7 +4,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { connectNatsBus } from '../../bus/nats-bus.js';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 
 export interface NatsAnswersRun {
   readonly url: string;

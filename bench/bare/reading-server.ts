@@ -2,7 +2,7 @@
 import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { makeCertificates } from '../harness/certificate.js';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 
 const certificates = makeCertificates();
 const server = createSecureServer({ ...certificates.server, requestCert: true, rejectUnauthorized: false });

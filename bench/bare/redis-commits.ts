@@ -1,6 +1,6 @@
 /** The limit of storing in Redis: bodies written as often as a commit writes them (snapshot and log), as many at once as requests are in flight, batched by pipeline, all flushed. */
 import { Redis } from 'ioredis';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 
 export interface RedisCommitsRun {
   readonly port: number;

@@ -4,7 +4,7 @@ import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import type { Writable } from 'node:stream';
 import { makeCertificates } from '../harness/certificate.js';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 
 const eventsPerWrite = 16;
 const eventBytes = 2_300;

@@ -4,7 +4,7 @@ import { post } from '../load/request.js';
 import { ownRoot } from '../../test/harness/checkout.js';
 import { certificateOf } from './certificate-of.js';
 import { creatingOne, getting, type Opened } from './loads.js';
-import type { Session } from './parts.js';
+import type { Session } from './comparisons.js';
 import { ReleasedServer } from './released-server.js';
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';

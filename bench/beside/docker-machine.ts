@@ -6,7 +6,7 @@ import { type OwnEngine, startTestEngine } from '../../tools/test-runner/test-en
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { putBusyboxImage } from '../../node-agent/containers/docker-local-image.js';
 import { ownRoot } from '../../test/harness/checkout.js';
-import { Program } from '../harness/program.js';
+import { Program } from '../harness/subprocess.js';
 import { newDataFolder } from '../harness/troupe-server.js';
 import type { PodsRun } from '../load/running-pods.js';
 import { CpuAccount } from './cpu-account.js';

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { memoryOf } from '../harness/process-facts.js';
 import { DockerMachine, type DockerServer } from './docker-machine.js';
-import type { BesidePart, Measured } from './parts.js';
+import type { BesidePart, Measured } from './comparisons.js';
 import { treeOf } from './process-tree.js';
 
 const podsMax = 100;

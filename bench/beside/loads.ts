@@ -1,6 +1,6 @@
 /** Sessions of a server under load. The first load of each kind warms it up. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Program } from '../harness/program.js';
+import { Program } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import type { BodyKind } from '../load/bodies.js';
 import type { CreateResult, CreateRun } from '../load/create-load.js';
@@ -8,9 +8,9 @@ import { H2Connection } from '../load/h2-connection.js';
 import { PodCounter, READY } from '../load/pod-counter.js';
 import { post, remove } from '../load/request.js';
 import type { VerbResult, VerbRun } from '../load/verb-load.js';
-import { deployment, deployments, replicas } from '../parts/rollout.js';
+import { deployment, deployments, replicas } from '../benchmarks/rollout.js';
 import { costOf, costUnit } from './cost.js';
-import type { Measured, Session } from './parts.js';
+import type { Measured, Session } from './comparisons.js';
 import { ReleasedServer } from './released-server.js';
 
 /** So many objects are made first: with 10,000 the first measured creates still paid for compiling. */

@@ -4,7 +4,7 @@ import { type Figure, tableOf } from '../harness/report.js';
 import { inTurns } from '../harness/turns.js';
 import { buildOf, ownRoot } from '../../test/harness/checkout.js';
 import { type Interval, intervalOf, isNarrow, verdictOf } from '../../test/harness/ratio-interval.js';
-import { type BesidePart, besideParts, type Measured, type Session } from './parts.js';
+import { type BesidePart, besideParts, type Measured, type Session } from './comparisons.js';
 
 export interface BesideOptions {
   readonly commit: string;

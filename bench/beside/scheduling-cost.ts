@@ -1,6 +1,6 @@
 /** scheduler_perf's SchedulingBasic on 500 nodes: from the first create until all pods are bound. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Program } from '../harness/program.js';
+import { Program } from '../harness/subprocess.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { PodCounter } from '../load/pod-counter.js';
 import type { PodResult, PodRun } from '../load/pod-load.js';
@@ -8,7 +8,7 @@ import { post } from '../load/request.js';
 import { nodeOf, podOf } from '../scheduler/templates.js';
 import { costUnit } from './cost.js';
 import { done, ended, perUnit } from './loads.js';
-import type { Measured } from './parts.js';
+import type { Measured } from './comparisons.js';
 import { ReleasedServer } from './released-server.js';
 
 const nodes = 500;

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { costUnit, countIn, countingLine, countsInstructions } from './cost.js';
-import type { Measured } from './parts.js';
+import type { Measured } from './comparisons.js';
 import { cpuMsOf } from './process-tree.js';
 import { ReleasedServer } from './released-server.js';
 

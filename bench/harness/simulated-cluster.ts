@@ -6,7 +6,7 @@ import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-proce
 import type { RedisCommitsResult, RedisCommitsRun } from '../bare/redis-commits.js';
 import { targetOf } from './kubeconfig.js';
 import { cpuMs } from './process-facts.js';
-import { Program } from './program.js';
+import { Program } from './subprocess.js';
 import type { Target } from './target.js';
 
 export class SimulatedCluster {

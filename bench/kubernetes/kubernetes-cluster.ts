@@ -5,7 +5,7 @@ import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Program } from '../harness/program.js';
+import { Program } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { newDataFolder } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';

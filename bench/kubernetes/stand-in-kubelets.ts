@@ -1,5 +1,5 @@
 /** The least that kubelets do, for any number of nodes: one status for each bound pod, and the last delete of one that is to go. They send no heartbeats and no Events. */
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { watchLines } from '../load/lasting-watch.js';

@@ -1,5 +1,5 @@
 /** Creates objects over one HTTP/2 connection with a fixed number in flight, and times each. */
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { type BodyKind, bodyMaker, pathOf } from './bodies.js';
 import { H2Connection } from './h2-connection.js';

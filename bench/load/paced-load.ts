@@ -1,6 +1,6 @@
 /** Creates ConfigMaps at a steady rate, whatever the answers do: what a user's changes look like to watchers. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { bodyMaker, pathOf } from './bodies.js';
 import { H2Connection } from './h2-connection.js';

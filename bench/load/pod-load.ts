@@ -1,6 +1,6 @@
 /** Creates equal pods over one HTTP/2 connection, so many in flight or so many a second, and tells when each was sent. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { H2Connection } from './h2-connection.js';
 

@@ -1,5 +1,5 @@
 /** Starts and removes pods of real containers. It runs in the network of their server, which nobody else reaches. */
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { H2Connection } from './h2-connection.js';
 import { PodCounter } from './pod-counter.js';

@@ -1,5 +1,5 @@
 /** One verb after the other on the same ConfigMaps, over one HTTP/2 connection with a fixed number in flight. */
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { CONFIG_MAP_BYTES, pathOf } from './bodies.js';
 import { H2Connection, type StreamListener } from './h2-connection.js';

@@ -1,7 +1,7 @@
 /** A thousand watchers, each on a TLS connection of its own, that count what they are given. */
 import { connect, type TLSSocket } from 'node:tls';
 import { setTimeout as pause } from 'node:timers/promises';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { EventCounter } from './event-counter.js';
 import { H2Connection } from './h2-connection.js';

@@ -8,7 +8,7 @@ import { RedisServer } from '../../test/harness/redis-server.js';
 import { newDataFolder } from '../../test/harness/troupe-process.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { cpuMs } from '../harness/process-facts.js';
-import { Program } from '../harness/program.js';
+import { Program } from '../harness/subprocess.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { lineSplitter } from '../load/lines.js';
 import { objectName } from '../load/object-name.js';

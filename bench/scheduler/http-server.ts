@@ -4,7 +4,7 @@ import { writeKubeconfig } from '../../server/auth/kubeconfig-file.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
 import { targetOf } from '../harness/kubeconfig.js';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { BenchCluster } from './bench-cluster.js';
 import { nodeOf } from './templates.js';

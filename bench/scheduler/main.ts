@@ -8,12 +8,12 @@ import { workloads } from './workloads.js';
 type Part = (options: BenchOptions, say: (text: string) => void) => Promise<readonly Figure[]>;
 
 const parts: Readonly<Record<string, () => Promise<Part>>> = {
-  workloads: async () => (await import('./workload-part.js')).workloadPart,
-  growth: async () => (await import('./growth-part.js')).growthPart,
-  http: async () => (await import('./http-part.js')).httpPart,
-  placement: async () => (await import('./placement-part.js')).placementPart,
-  cluster: async () => (await import('./cluster-part.js')).clusterPart,
-  memory: async () => (await import('./memory-part.js')).memoryPart,
+  workloads: async () => (await import('./workload-benchmark.js')).workloadPart,
+  growth: async () => (await import('./growth-benchmark.js')).growthPart,
+  http: async () => (await import('./http-benchmark.js')).httpPart,
+  placement: async () => (await import('./placement-benchmark.js')).placementPart,
+  cluster: async () => (await import('./cluster-benchmark.js')).clusterPart,
+  memory: async () => (await import('./memory-benchmark.js')).memoryPart,
 };
 
 await main(process.argv);

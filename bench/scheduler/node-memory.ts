@@ -2,7 +2,7 @@
 import { Ledger } from '../../actors/scheduler/bidding/ledger.js';
 import { nodeFacts } from '../../actors/scheduler/facts/node-facts.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import { nodeOf } from './templates.js';
 
 export interface NodeMemoryRun {

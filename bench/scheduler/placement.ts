@@ -19,7 +19,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import type { Views } from '../../runtime/views/view.js';
 import type { CallForBids } from '../../schemas/messages/auction.js';
 import type { KubeObject, ObjectKey, Pod } from '../../schemas/meta/object.js';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import { FixedView } from './fixed-view.js';
 import { nodeOf, podOf, type PodTemplateName } from './templates.js';
 

@@ -1,6 +1,6 @@
 /** One round of one workload, in a process of its own. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { answerParent } from '../harness/program.js';
+import { answerParent } from '../harness/subprocess.js';
 import { type Distribution, distributionOf } from '../harness/distribution.js';
 import { BenchCluster } from './bench-cluster.js';
 import { Churn } from './churn.js';

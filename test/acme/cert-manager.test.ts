@@ -10,7 +10,7 @@ import { readQuery } from '../../node-agent/dns/query.js';
 import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { findServer } from '../harness/debian-binary.js';
-import { askEdge, certificateFor } from '../harness/edge-stand.js';
+import { askEdge, certificateFor } from '../harness/ingress-proxy-fixture.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';

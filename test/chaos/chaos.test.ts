@@ -6,7 +6,7 @@ import { testSeed } from '../harness/test-size.js';
 import { chaosRun } from './chaos-run.js';
 import { faultNamed } from './faults/faults.js';
 import { isGood, reportOf } from './report/report.js';
-import { usualSize, usualTraffic } from './stories/story.js';
+import { usualSize, usualTraffic } from './scenarios/scenario.js';
 import { runOfMutants } from './without-fence.js';
 
 const missing = (['nats-server', 'redis-server'] as const).map(findServer).find(({ binary }) => binary === undefined);

@@ -4,15 +4,15 @@
  */
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
-import { away } from './stories/away.js';
-import { byChance } from './stories/by-chance.js';
-import { kills } from './stories/kills.js';
-import { lostTail } from './stories/lost-tail.js';
-import { rollout } from './stories/rollout.js';
-import { rolls } from './stories/rolls.js';
-import { silence } from './stories/silence.js';
-import type { Story } from './stories/story.js';
-import { upgrade } from './stories/upgrade.js';
+import { away } from './scenarios/outages.js';
+import { byChance } from './scenarios/random-faults.js';
+import { kills } from './scenarios/kills.js';
+import { lostTail } from './scenarios/lost-tail.js';
+import { rollout } from './scenarios/rollout.js';
+import { rolls } from './scenarios/rolls.js';
+import { silence } from './scenarios/silence.js';
+import type { Story } from './scenarios/scenario.js';
+import { upgrade } from './scenarios/upgrade.js';
 import { runOfMutants } from './without-fence.js';
 
 const [name = 'by-chance', ...names] = process.argv.slice(2);

@@ -12,7 +12,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger as logger } from '../../runtime/process/logger.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../schemas/meta/object.js';
-import { DRIVER, FolderDriver } from '../harness/csi/folder-driver.js';
+import { DRIVER, FolderDriver } from '../harness/csi/directory-driver.js';
 import { KUBERNETES_DRIVER, KubernetesDriver, vendorsPrograms } from '../harness/csi/kubernetes-driver.js';
 import { waitFor } from '../harness/deadlines.js';
 

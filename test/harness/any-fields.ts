@@ -1,7 +1,7 @@
 /**
  * Generates objects from the type table that decode but rarely pass validation. The oracle's recorded answers depend on
  * the output: after a change here or in minimal-objects.ts, record them again with
- * `test/oracle/kubernetes/ask-kubernetes.ts`.
+ * `test/oracle/kubernetes/query-kubernetes.ts`.
  */
 import { type FieldShape, type ScalarType, typeNamed } from '../../schemas/openapi/table.js';
 

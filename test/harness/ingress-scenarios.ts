@@ -4,7 +4,7 @@
  */
 import type { RoutingTable } from '../../networking/proxy/routing-table.js';
 import type { RouteQuery } from '../../networking/proxy/find-route.js';
-import { anIngress, aService, edgeTable, type EdgeWorld, theEnds, tlsData } from './edge-parts.js';
+import { anIngress, aService, edgeTable, type EdgeWorld, theEnds, tlsData } from './ingress-fixtures.js';
 
 const backend = (name: string, port = 'number: 8080') => `{ service: { name: ${name}, port: { ${port} } } }`;
 const path = (value: string, pathType: string, name: string) =>

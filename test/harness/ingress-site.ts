@@ -4,8 +4,8 @@ import test, { type ExecutionContext } from 'ava';
 import type { ProxyNodeContext } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from './debian-binary.js';
-import { anIngress, aService, edgeTable, planOf } from './edge-parts.js';
-import { type Answer, type Asked, EdgeStand } from './edge-stand.js';
+import { anIngress, aService, edgeTable, planOf } from './ingress-fixtures.js';
+import { type Answer, type Asked, EdgeStand } from './ingress-proxy-fixture.js';
 
 export interface SiteIngress {
   readonly host?: string;

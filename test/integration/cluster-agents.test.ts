@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
 import Docker from 'dockerode';
 import { aPod } from '../harness/a-workload.js';
-import { askApiFromPod } from '../harness/ask-api-from-pod.js';
+import { askApiFromPod } from '../harness/request-api-from-pod.js';
 import { ClusterProcesses } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';

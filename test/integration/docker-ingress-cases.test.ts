@@ -6,7 +6,7 @@ import test, { type ExecutionContext } from 'ava';
 import { makeCertificate } from '../../gateway/access/certificate.js';
 import { aPod } from '../harness/a-workload.js';
 import { findServer } from '../harness/debian-binary.js';
-import { type Answer, type Asked, askEdge } from '../harness/edge-stand.js';
+import { type Answer, type Asked, askEdge } from '../harness/ingress-proxy-fixture.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'ava';
 import { aDeployment } from '../harness/a-workload.js';
 import { findServer } from '../harness/debian-binary.js';
-import { askEdge, certificateFor } from '../harness/edge-stand.js';
+import { askEdge, certificateFor } from '../harness/ingress-proxy-fixture.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';

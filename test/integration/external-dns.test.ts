@@ -2,7 +2,7 @@
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
-import { onOwnMachine } from '../harness/own-machine.js';
+import { onOwnMachine } from '../harness/isolated-machine.js';
 
 const image = TEST_IMAGE;
 const idle = { image, command: ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'] };

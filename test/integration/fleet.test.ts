@@ -10,7 +10,7 @@ import { findServer } from '../harness/debian-binary.js';
 import { until } from '../harness/kubectl-session.js';
 import { whyNotReadable } from '../harness/other-users.js';
 import { root } from '../harness/source-rules.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
 
 const why = process.getuid?.() === 0 ? (whyNoCluster() ?? whyNotReadable()) : 'needs root';
 const inLab = why ? test.skip : test.serial;

@@ -6,7 +6,7 @@ import http from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { certificateFor } from '../harness/edge-stand.js';
+import { certificateFor } from '../harness/ingress-proxy-fixture.js';
 import { echoOf, proxyTest, type SiteOptions, serveSite } from '../harness/ingress-site.js';
 
 function tlsSecret(name: string) {

@@ -8,7 +8,7 @@ import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 
 const why = whyNoKernel();
 const withKernel = why ? test.skip : test;
-const script = fileURLToPath(new URL('../harness/leased-address-story.js', import.meta.url));
+const script = fileURLToPath(new URL('../harness/leased-address-scenario.js', import.meta.url));
 
 withKernel(
   `an address is taken only in time, neighbours hear of it, and it ends when it is given back or by itself${why ? ` (skipped: ${why})` : ''}`,

@@ -13,7 +13,7 @@ import { findServer } from '../harness/debian-binary.js';
 import { findKubectl } from '../harness/kubectl.js';
 import { installCommand, scriptOf } from '../harness/manual.js';
 import { freePort } from '../harness/nats-server.js';
-import { type OwnMachine, onOwnMachine } from '../harness/own-machine.js';
+import { type OwnMachine, onOwnMachine } from '../harness/isolated-machine.js';
 import { root } from '../harness/source-rules.js';
 
 const kubectl = findKubectl();

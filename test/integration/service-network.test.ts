@@ -5,7 +5,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { runExecutable } from '../../node-agent/network/executables.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
-import { askApiFromPod } from '../harness/ask-api-from-pod.js';
+import { askApiFromPod } from '../harness/request-api-from-pod.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';

@@ -3,12 +3,12 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { aPod } from '../harness/a-workload.js';
-import { askApiFromPod } from '../harness/ask-api-from-pod.js';
+import { askApiFromPod } from '../harness/request-api-from-pod.js';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { whyNot } from '../harness/on-cluster.js';
-import { type OwnMachine, onOwnMachine } from '../harness/own-machine.js';
+import { type OwnMachine, onOwnMachine } from '../harness/isolated-machine.js';
 import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 import { runTroupe } from '../harness/troupe-process.js';
 

@@ -5,7 +5,7 @@ import type { Frontend } from '../../networking/services/frontends.js';
 import { generatedPolicies } from '../harness/service-model/generated-policies.js';
 import { generatedCluster, OUTSIDER, POD } from '../harness/service-model/generated-services.js';
 import { KernelNode, NOBODY, whyNoKernel } from '../harness/service-model/kernel-node.js';
-import { productFronts } from '../harness/service-model/product-fronts.js';
+import { productFronts } from '../harness/service-model/product-frontends.js';
 import { type Guarded, guardedQuestions } from '../harness/service-model/guarded-model.js';
 import { expected, type Expected, questionsOf } from '../harness/service-model/slow-model.js';
 import { withIpv6 } from '../harness/service-model/with-ipv6.js';

@@ -1,5 +1,5 @@
 /** A server that listens on all addresses never publishes the wildcard as an address to dial. */
-import { onOwnMachine } from '../harness/own-machine.js';
+import { onOwnMachine } from '../harness/isolated-machine.js';
 
 onOwnMachine('an API on all addresses publishes only addresses that can be dialled', async (t, machine) => {
   for (const [api, local] of [

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, statSync, truncateSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
-import { ask, cutPower, sees, simulated, type Story, write } from './story.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { ask, cutPower, sees, simulated, type Story, write } from './scenario.js';
 
 const file = 'var/lib/cluster.backup';
 

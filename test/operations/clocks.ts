@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn } from '../harness/typed-in-machine.js';
-import { ask, create, cutPower, sees, simulated, type Story } from './story.js';
+import { okIn, tokenIn } from '../harness/machine-commands.js';
+import { ask, create, cutPower, sees, simulated, type Story } from './scenario.js';
 
 interface Line {
   readonly what: string;

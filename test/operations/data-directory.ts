@@ -1,9 +1,9 @@
 /** The data directory is a mount point or a link to another disk, and `reset` leaves no key there. */
 import assert from 'node:assert/strict';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn } from '../harness/machine-commands.js';
 import { assertRefused, shell } from './machine-shell.js';
-import { sees, simulated, type Story } from './story.js';
+import { sees, simulated, type Story } from './scenario.js';
 
 const mountDisk = 'mkdir -p /var/lib/disk/lost+found /var/lib/data; mount --bind /var/lib/disk /var/lib/data';
 const filesIn = (machine: LabMachine, directory: string) =>

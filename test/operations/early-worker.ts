@@ -1,10 +1,10 @@
 /** A worker that joined before the second and third control-plane node starts without the first one. */
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
-import { okIn, tokenIn } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn } from '../harness/machine-commands.js';
 import { runsPod } from './clocks.js';
 import { eventually, reboot } from './reboot.js';
-import { cutPower, simulated, type Story, write } from './story.js';
+import { cutPower, simulated, type Story, write } from './scenario.js';
 
 export const earlyWorker: Story = async (lab, progress) => {
   const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { release } from '../../schemas/release.js';
 import { anotherVersion } from '../harness/another-version.js';
-import { okIn, tokenIn, typedIn, typedOf } from '../harness/typed-in-machine.js';
-import { ask, sees, simulated, type Story, write } from './story.js';
+import { okIn, tokenIn, typedIn, typedOf } from '../harness/machine-commands.js';
+import { ask, sees, simulated, type Story, write } from './scenario.js';
 
 export const formats: Story = async (lab, progress) => {
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { typedIn } from '../harness/typed-in-machine.js';
+import { typedIn } from '../harness/machine-commands.js';
 
 const eventuallyMs = 120_000;
 

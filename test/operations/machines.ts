@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
-import { Writer } from '../life/writer.js';
-import { clientOf, cutPower, saysIn, sees, simulated, type Story, threeControlMachines } from './story.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { Writer } from '../lifecycle/writer.js';
+import { clientOf, cutPower, saysIn, sees, simulated, type Story, threeControlMachines } from './scenario.js';
 
 export const machines: Story = async (lab, progress) => {
   const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
-import { authority } from './authority.js';
+import { authority } from './ca-rotation.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
 import { dataDirectory } from './data-directory.js';
@@ -20,7 +20,7 @@ import { releasedBackup } from './released-backup.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
-import type { Story } from './story.js';
+import type { Story } from './scenario.js';
 import { upgrades } from './upgrades.js';
 import { wrongClock } from './wrong-clock.js';
 

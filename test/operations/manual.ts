@@ -8,7 +8,7 @@ import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { installCommand, type PromptedCommand, promptedCommandsOf } from '../harness/manual.js';
 import { shell } from './machine-shell.js';
-import { ask, sees, type Story, write } from './story.js';
+import { ask, sees, type Story, write } from './scenario.js';
 
 const manualSubnet = '10.0.0.';
 const labSubnet = machineAddress(1).slice(0, -1);

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
-import { sees, simulated, type Story } from './story.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { sees, simulated, type Story } from './scenario.js';
 
 const old = 'var/lib/old';
 const secret = {

@@ -5,8 +5,8 @@ import Docker from 'dockerode';
 import { ensureTestImage } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { noUpstream } from '../harness/troupe-process.js';
-import { okIn } from '../harness/typed-in-machine.js';
-import { ask, type Story } from './story.js';
+import { okIn } from '../harness/machine-commands.js';
+import { ask, type Story } from './scenario.js';
 
 const [old, moved] = ['var/lib/old', 'var/lib/troupe-machine/node'];
 const startMs = 120_000;

@@ -5,10 +5,10 @@ import { readFileSync } from 'node:fs';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import { machineAddress, routerAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
 import { runsPod } from './clocks.js';
 import { eventually } from './reboot.js';
-import { ask, cutPower, sees, simulated, type Story, threeControlMachines, write } from './story.js';
+import { ask, cutPower, sees, simulated, type Story, threeControlMachines, write } from './scenario.js';
 
 const ipIn = ({ pid }: LabMachine, words: string) =>
   execFileSync('nsenter', ['-n', '-t', pid!, 'busybox', 'ip', ...words.split(' ')]);

@@ -1,7 +1,7 @@
 /** Power cycles in the lab, and waiting for what follows them. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { cutPower } from './story.js';
+import { cutPower } from './scenario.js';
 
 const DEADLINE_MS = 120_000;
 

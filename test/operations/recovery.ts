@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
-import { ask, cutPower, saysIn, sees, simulated, type Story, threeControlMachines, write } from './story.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { ask, cutPower, saysIn, sees, simulated, type Story, threeControlMachines, write } from './scenario.js';
 
 export const recovery: Story = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];

@@ -1,9 +1,9 @@
 /** `troupe restore` of today starts the cluster that a released version backed up. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { okIn } from '../harness/typed-in-machine.js';
+import { okIn } from '../harness/machine-commands.js';
 import { backupOf, objectsOf, releasesWithBackup } from '../released/release.js';
-import { ask, simulated, type Story, write } from './story.js';
+import { ask, simulated, type Story, write } from './scenario.js';
 
 export const releasedBackup: Story = async ({ machines }, progress) => {
   const machine = machines[0]!;

@@ -5,9 +5,9 @@ import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { encryptionConfig } from '../harness/setting-samples.js';
-import { okIn, tokenIn, typedIn, typedOf } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn, typedIn, typedOf } from '../harness/machine-commands.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';
-import { ask, create, cutPower, sees, simulated, type Story } from './story.js';
+import { ask, create, cutPower, sees, simulated, type Story } from './scenario.js';
 
 const data = '/var/lib/troupe-machine';
 

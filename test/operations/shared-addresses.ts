@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { machineAddress, sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
 import { assertRefused, shell } from './machine-shell.js';
-import { simulated, type Story } from './story.js';
+import { simulated, type Story } from './scenario.js';
 
 export const sharedAddresses: Story = async (lab) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import type { Finding } from '../../cli/commands/doctor/finding.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';
-import { ask, simulated, type Story } from './story.js';
+import { ask, simulated, type Story } from './scenario.js';
 
 async function findingsOn(machine: LabMachine): Promise<ReadonlyMap<string, Finding>> {
   const findings: readonly Finding[] = JSON.parse((await typedIn(machine, 'doctor', '-o', 'json')).stdout);

@@ -1,9 +1,9 @@
 /** Three control machines go over to another version and one of them back, while somebody writes. */
 import assert from 'node:assert/strict';
 import { anotherVersion } from '../harness/another-version.js';
-import { okIn, typedOf } from '../harness/typed-in-machine.js';
-import { Writer } from '../life/writer.js';
-import { clientOf, sees, type Story, threeControlMachines } from './story.js';
+import { okIn, typedOf } from '../harness/machine-commands.js';
+import { Writer } from '../lifecycle/writer.js';
+import { clientOf, sees, type Story, threeControlMachines } from './scenario.js';
 
 export const upgrades: Story = async (lab, progress) => {
   const next = anotherVersion();

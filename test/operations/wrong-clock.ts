@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
 import { runsPod, setAhead } from './clocks.js';
 import { eventually, reboot } from './reboot.js';
-import { ask, sees, simulated, type Story, write } from './story.js';
+import { ask, sees, simulated, type Story, write } from './scenario.js';
 
 export const wrongClock: Story = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];

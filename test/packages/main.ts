@@ -49,7 +49,7 @@ const ways: Readonly<Record<string, Way>> = {
       // What Docker makes at its first start is no trace of Troupe.
       await machine.types('systemctl start docker');
     },
-    steps: [['life.sh', 'docker'], ['units.sh']],
+    steps: [['lifecycle.sh', 'docker'], ['units.sh']],
   },
 };
 
@@ -83,7 +83,7 @@ async function onMachine(name: string, { install, steps }: Way): Promise<void> {
     for (const [script, ...words] of steps) {
       const before = await machine.does('traces.sh');
       await progress.step(`${name}: ${script} ${words.join(' ')}`, () => machine.does(script!, ...words));
-      if (script !== 'life.sh') continue; // It alone ends with a reset.
+      if (script !== 'lifecycle.sh') continue; // It alone ends with a reset.
       const left = differences(before, await machine.does('traces.sh'));
       if (left.length > 0) throw new Error(`troupe reset has left traces:\n${left.join('\n')}`);
     }

@@ -1,9 +1,9 @@
 import test from 'ava';
 import { sized } from '../harness/test-size.js';
 import { clusterFaultsExpected, clusterFaultTimesMin, clusterPromise } from './cluster-coverage.js';
-import { failureText } from './life-kinds.js';
-import { livesOf } from './lives-suite.js';
-import { runLife } from './run-life.js';
+import { failureText } from './simulation-kinds.js';
+import { livesOf } from './simulation-suite.js';
+import { runLife } from './run-cluster-simulation.js';
 
 livesOf(test, {
   kind: 'clusters',

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { sized } from '../harness/test-size.js';
 import { fullCommon, fullExpected, fullPromise, fullTimesMin } from './full/full-coverage.js';
-import { livesOf } from './lives-suite.js';
+import { livesOf } from './simulation-suite.js';
 
 livesOf(test, {
   kind: 'full',

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { sized } from '../harness/test-size.js';
 import { hostFaultsExpected, hostFaultTimesMin, hostPromise } from './hosts/host-coverage.js';
-import { livesOf } from './lives-suite.js';
+import { livesOf } from './simulation-suite.js';
 
 livesOf(test, {
   kind: 'hosts',

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { JudgedMutation } from './all-mutations.js';
-import { flagOf } from './life-kinds.js';
+import { flagOf } from './simulation-kinds.js';
 
 export interface Verdict {
   readonly mutation: JudgedMutation;

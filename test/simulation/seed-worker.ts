@@ -1,5 +1,5 @@
 /** A process that lives the seeds that it is told, until nobody tells it any more. */
-import { failureText, type LifeKind, lifeKinds } from './life-kinds.js';
+import { failureText, type LifeKind, lifeKinds } from './simulation-kinds.js';
 
 export interface WorkerOrder {
   readonly kind: LifeKind;

@@ -1,7 +1,7 @@
 /** Many seeds over several processes: each is handed the next few seeds when it has lived those before. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { LifeKind } from './life-kinds.js';
+import type { LifeKind } from './simulation-kinds.js';
 import type { WorkerAnswer, WorkerOrder } from './seed-worker.js';
 
 export interface SeedRange {

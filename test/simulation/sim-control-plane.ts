@@ -11,7 +11,7 @@ import { createContainer } from '../../server/wiring/wiring.js';
 import { authority } from '../harness/certificate-request.js';
 import { frontProxy } from '../harness/remote-servers.js';
 import { judged } from './controller-judge.js';
-import type { Life } from './world/life.js';
+import type { Life } from './world/sim-process.js';
 import type { SimBus } from './world/sim-bus.js';
 
 const CA = 'simulated';

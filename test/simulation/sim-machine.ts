@@ -18,7 +18,7 @@ import { isOfJob } from './job-user.js';
 import { ModelledRules, noPrograms } from './modelled-services.js';
 import { loggerOf } from './sim-control-plane.js';
 import { diskBytes, SimDisk } from './sim-disk.js';
-import type { Life } from './world/life.js';
+import type { Life } from './world/sim-process.js';
 import type { World } from './world/world.js';
 // Loaded before a life begins: to read a file takes time that no seed knows.
 import '../../node-agent/housekeeping/evictor.js';

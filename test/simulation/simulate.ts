@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { allMutations, type JudgedMutation } from './all-mutations.js';
-import { failureText, type LifeKind, lifeKinds, type SeedReport } from './life-kinds.js';
+import { failureText, type LifeKind, lifeKinds, type SeedReport } from './simulation-kinds.js';
 import { runMutation } from './run-mutations.js';
 import { liveAll } from './seed-workers.js';
 

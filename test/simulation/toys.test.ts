@@ -1,5 +1,5 @@
 import test from 'ava';
-import { runToyLife } from './full/run-toy-life.js';
+import { runToyLife } from './full/run-toy-simulation.js';
 
 test('a custom type that comes and goes while hosts die loses nothing acknowledged and leaves nothing behind', async (t) => {
   let made = 0;

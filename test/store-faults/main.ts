@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
-import { faultsOfStore } from './story.js';
+import { faultsOfStore } from './scenario.js';
 
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();

@@ -9,7 +9,7 @@ import type { Verdict } from '../check/verdict.js';
 import { WatchCheck } from '../check/watch-check.js';
 import { LogFollower } from '../model/log-follower.js';
 import { type Answer, ApiClient, endpointOf, type Json } from './api-client.js';
-import { Told } from './told.js';
+import { Told } from './acknowledged-revision.js';
 import { Watcher } from './watcher.js';
 import { Writer } from './writer.js';
 

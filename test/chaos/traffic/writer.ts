@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { Operation, Verb } from '../check/operation.js';
 import type { Answer, ApiClient, Json } from './api-client.js';
-import type { Told } from './told.js';
+import type { Told } from './acknowledged-revision.js';
 
 export interface Recorder {
   began(id: string, key: string): void;

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { DriverHooks } from './folder-driver.js';
+import type { DriverHooks } from './directory-driver.js';
 
 export const KUBERNETES_DRIVER = 'mock.example.com';
 

@@ -1,5 +1,5 @@
 /** The driver as a program: `node main.js KUBELET_FOLDER DATA_FOLDER`. It ends with SIGTERM, and leaves its mounts as vendors' drivers do. */
-import { FolderDriver } from './folder-driver.js';
+import { FolderDriver } from './directory-driver.js';
 
 const [, , root = '', data = ''] = process.argv;
 const driver = new FolderDriver(root, data);

@@ -1,7 +1,7 @@
 /** What a store must hold that is opened after a power cut, given what was told before it. */
 import type { AskRecord } from '../../../runtime/snapshots/snapshot-store.js';
 import type { TypeContent } from './store-content.js';
-import type { Told, ToldAt, ToldEntry } from './told.js';
+import type { Told, ToldAt, ToldEntry } from './acknowledgements.js';
 
 const ASKS_AGE_MS = 60_000;
 

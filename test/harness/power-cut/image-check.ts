@@ -6,9 +6,9 @@ import { StoreUnusableError } from '../../../runtime/snapshots/snapshot-store.js
 import { ManualClock } from '../manual-clock.js';
 import { bodyFor } from './body.js';
 import { Expectation, type ExpectedType, whyWrong } from './expectation.js';
-import { LIMITS, SLOTS } from './recorded-life.js';
+import { LIMITS, SLOTS } from './recorded-process.js';
 import { contentOf } from './store-content.js';
-import type { ToldAt } from './told.js';
+import type { ToldAt } from './acknowledgements.js';
 
 export interface ImageToCheck {
   readonly directory: string;

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Image } from './cut-images.js';
 import type { CheckedImage, ImageToCheck } from './image-check.js';
-import type { ToldAt } from './told.js';
+import type { ToldAt } from './acknowledgements.js';
 
 const PROGRAM = fileURLToPath(new URL('image-check.js', import.meta.url));
 const ANSWER_WITHIN_MS = 30_000;

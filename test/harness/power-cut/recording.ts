@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DiskEvent } from './disk-event.js';
 import { RecordedDisk } from './recorded-disk.js';
-import type { LifePlan } from './recorded-life.js';
+import type { LifePlan } from './recorded-process.js';
 import { SyscallReader, TRACED } from './syscall-reader.js';
-import type { Told, ToldAt } from './told.js';
+import type { Told, ToldAt } from './acknowledgements.js';
 
 export interface Recording {
   /** The folder of the store; as the lives left it. */
@@ -36,7 +36,7 @@ const STRING_BYTES_MAX = 16 * 1_048_576;
 const SLOW_SYNC_US = 2_500;
 /** Before and after each write of a process that is to be killed, so that its end often comes within one. */
 const SLOW_WRITE_US = 500;
-const PROGRAM = fileURLToPath(new URL('recorded-life.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('recorded-process.js', import.meta.url));
 
 export async function record(options: RecordingOptions): Promise<Recording> {
   const { root, lives } = options;

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LogEntry, SnapshotStore, StoreType } from '../../../runtime/snapshots/snapshot-store.js';
 import { digestOf, isBodyOf } from './body.js';
-import type { ToldEntry } from './told.js';
+import type { ToldEntry } from './acknowledgements.js';
 
 export interface TypeContent {
   readonly storeGeneration: number;

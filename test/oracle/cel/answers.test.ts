@@ -17,5 +17,5 @@ test('generated expressions have the types, estimates, results and errors that c
     const ours = answerText(answerOf(generated));
     return fingerprint(ours) === answer ? [] : [`${number}: ${generated.expression}\n${ours}`];
   });
-  t.deepEqual(different.slice(0, 5), [], '`ask-cel-go.ts compare NUMBER 1` shows what cel-go says');
+  t.deepEqual(different.slice(0, 5), [], '`query-cel-go.ts compare NUMBER 1` shows what cel-go says');
 });

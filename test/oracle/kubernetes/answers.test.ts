@@ -16,7 +16,7 @@ for (const mechanism of mechanisms) {
       if (fingerprint(ours) !== answer) different.push(batch);
     }
     t.deepEqual(
-      different.slice(0, 5).map((batch) => `ask-kubernetes.js compare ${name} ${batch * BATCH} ${BATCH}`),
+      different.slice(0, 5).map((batch) => `query-kubernetes.js compare ${name} ${batch * BATCH} ${BATCH}`),
       [],
       'these show what Kubernetes says',
     );

@@ -10,7 +10,7 @@ import { manifestFiles } from './questions/manifest-files.js';
 import { correctedStarts, environments, variableFiles } from './questions/node-environment.js';
 import { podHostnames, resolverFiles } from './questions/node-files.js';
 import { oomScores, preemptedPods } from './questions/node-preemption.js';
-import { podLives } from './questions/node-lives.js';
+import { podLives } from './questions/pod-syncs.js';
 import { containerMounts } from './questions/node-mounts.js';
 import { hostsFiles, serviceVariables } from './questions/node-names.js';
 import { podShares, podStatuses } from './questions/node-pods.js';

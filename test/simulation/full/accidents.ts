@@ -1,7 +1,7 @@
 /** What happens to processes: one accident at a time, by chance or at a named moment of the protocol, and scenes in which one thing goes wrong for long. */
 import type { Phase } from '../hosts/host-faults.js';
 import { hostNameOf } from '../hosts/host-faults.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { FullFault, FullPhase } from './full-faults.js';
 import { freezeLife, type FullHost } from './full-host.js';

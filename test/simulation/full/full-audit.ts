@@ -3,7 +3,7 @@ import type { LogEntry } from '../../../runtime/snapshots/snapshot-store.js';
 import type { KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
 import { BatchAudit } from '../batch-audit.js';
 import { type AuditMark, HostAudit } from '../hosts/host-audit.js';
-import { PlaceAudit } from '../place-audit.js';
+import { PlaceAudit } from '../pod-identity-audit.js';
 import { cpuMillisOf, isFinishedPod, memoryBytesOf, type Room, roomOf } from '../pod-room.js';
 import { QuotaAudit } from '../quota-audit.js';
 import type { World } from '../world/world.js';

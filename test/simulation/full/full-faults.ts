@@ -3,7 +3,7 @@ import { changesSubject } from '../../../bus/subjects.js';
 import type { BatchOutcome } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 

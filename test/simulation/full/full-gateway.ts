@@ -13,7 +13,7 @@ import { createContainer } from '../../../server/wiring/wiring.js';
 import type { Answer } from '../api-client.js';
 import type { StoreServer } from '../hosts/store-server.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { CA, portsOf } from './full-host.js';
 import { responseObject } from '../response-object.js';

@@ -13,7 +13,7 @@ import { judged } from '../controller-judge.js';
 import type { StoreServer } from '../hosts/store-server.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { notice, type Noticed } from './reservations.js';
 

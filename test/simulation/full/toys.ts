@@ -1,6 +1,6 @@
 /** A custom type that users define, fill and drop again by any gateway. */
 import { sleep } from '../../../runtime/process/clock.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { FullAudit } from './full-audit.js';
 import type { FullWorld } from './full-world.js';

@@ -1,6 +1,6 @@
 /** What may go wrong for hosts, how often, and where in the protocol it has: all from the seed. */
 import type { BatchOutcome, StoreFaults, StoreOperation } from '../../../runtime/snapshots/store-faults.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { LinkFaults } from '../world/faulty-bus.js';

@@ -6,7 +6,7 @@ import type { Written } from '../../../schemas/messages/resource.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { StoredObject } from '../../../schemas/meta/stored-object.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import { type HostAudit, type KeyState, opOf } from './host-audit.js';

@@ -16,7 +16,7 @@ import { PORTS, type WiringPorts } from '../../../server/wiring/wiring-ports.js'
 import { createContainer } from '../../../server/wiring/wiring.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import type { HostAudit } from './host-audit.js';
 import { MirrorController } from './mirror-controller.js';

@@ -9,7 +9,7 @@ import {
   StoreUnavailableError,
   UnknownOutcomeError,
 } from '../../../runtime/snapshots/snapshot-store.js';
-import type { Life } from '../world/life.js';
+import type { Life } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { AuditMark, HostAudit } from './host-audit.js';

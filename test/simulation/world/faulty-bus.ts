@@ -17,7 +17,7 @@ import {
 import { callHandler } from '../../../bus/local-gather.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import type { Life } from './life.js';
+import type { Life } from './sim-process.js';
 
 export interface LinkFaults {
   /** When each copy of a message arrives; none: it is lost. `told`: the subject of one that is told to all. */

@@ -13,7 +13,7 @@ import { callHandler } from '../../../bus/local-gather.js';
 import { createStreamPair } from '../../../bus/memory-stream.js';
 import type { BusStream } from '../../../bus/stream.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
-import type { Life } from './life.js';
+import type { Life } from './sim-process.js';
 
 type Handler = (message: unknown, subject: string) => void;
 type StreamHandler = (open: unknown, stream: BusStream) => void;

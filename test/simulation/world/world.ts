@@ -3,7 +3,7 @@
  * that chance decides, comes from the seed. So a seed repeats a whole world exactly.
  */
 import type { Timer } from '../../../runtime/process/clock.js';
-import { Life } from './life.js';
+import { Life } from './sim-process.js';
 import { SeededRandom } from './seeded-random.js';
 import { TimerHeap } from './timer-heap.js';
 import { Trace } from './trace.js';

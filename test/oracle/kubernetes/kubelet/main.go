@@ -38,7 +38,7 @@ var mechanisms = map[string]func(json.RawMessage) string{
 	"pod-statuses":      answerStatus,
 	"service-variables": answerVariables,
 	"hosts-files":       answerHosts,
-	"pod-lives":         answerLife,
+	"pod-syncs":         answerLife,
 	"resolver-files":    answerResolver,
 	"pod-hostnames":     answerHostname,
 	"corrected-starts":  answerCorrection,

@@ -8,8 +8,8 @@ import type {
   RouteItem,
 } from '../../../../schemas/messages/gateway-objects.js';
 import { listenerConditions } from '../../../../networking/gateway-api/listeners.js';
-import { anIngress, edgeTable } from '../../../harness/edge-parts.js';
-import { flawsOf } from '../../../harness/edge-table-flaws.js';
+import { anIngress, edgeTable } from '../../../harness/ingress-fixtures.js';
+import { flawsOf } from '../../../harness/routing-table-defects.js';
 import {
   aGateway,
   aRoute,
@@ -21,7 +21,7 @@ import {
   toNext,
   toWeb,
   type World,
-} from '../../../harness/gateway-parts.js';
+} from '../../../harness/gateway-fixtures.js';
 
 test('a route leads from the hosts that it shares with the listener to its Service', (t) => {
   const world: World = {

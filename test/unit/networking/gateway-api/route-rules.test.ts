@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { ProxyRule } from '../../../../networking/proxy/routing-table.js';
 import type { RouteKind } from '../../../../schemas/messages/gateway-objects.js';
-import { flawsOf } from '../../../harness/edge-table-flaws.js';
+import { flawsOf } from '../../../harness/routing-table-defects.js';
 import {
   aRoute,
   conditionsOf,
@@ -11,7 +11,7 @@ import {
   toNext,
   toWeb,
   type World,
-} from '../../../harness/gateway-parts.js';
+} from '../../../harness/gateway-fixtures.js';
 
 const withRules = (rules: string, kind: RouteKind = 'HTTPRoute'): World => ({
   gateways: { 'shop/gw': plain },

@@ -1,7 +1,14 @@
 import test from 'ava';
 import type { ProxyRule } from '../../../../networking/proxy/routing-table.js';
-import { flawsOf } from '../../../harness/edge-table-flaws.js';
-import { anIngress, aService, edgeTable, type EdgeWorld, outcomeOf, planOf } from '../../../harness/edge-parts.js';
+import { flawsOf } from '../../../harness/routing-table-defects.js';
+import {
+  anIngress,
+  aService,
+  edgeTable,
+  type EdgeWorld,
+  outcomeOf,
+  planOf,
+} from '../../../harness/ingress-fixtures.js';
 
 const services = { 'shop/web': aService(), 'shop/next': aService() };
 const base64 = (text: string) => Buffer.from(text).toString('base64');

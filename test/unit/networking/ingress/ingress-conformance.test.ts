@@ -1,6 +1,6 @@
-/** The scenarios of ingress-controller-conformance, asked of the edge table. test/integration/edge-proxy.test.ts asks HAProxy. */
+/** The scenarios of ingress-controller-conformance, asked of the edge table. test/integration/ingress-proxy.test.ts asks HAProxy. */
 import test from 'ava';
-import { outcomeOf } from '../../../harness/edge-parts.js';
+import { outcomeOf } from '../../../harness/ingress-fixtures.js';
 import { byDefault, byHost, ofNoClass, PODS, scenarios, scenarioTitle } from '../../../harness/ingress-scenarios.js';
 
 for (const scenario of scenarios)

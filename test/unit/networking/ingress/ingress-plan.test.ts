@@ -1,6 +1,6 @@
 import test from 'ava';
 import { routesNewClientsTo } from '../../../../networking/proxy/routing-plan.js';
-import { flawsOf } from '../../../harness/edge-table-flaws.js';
+import { flawsOf } from '../../../harness/routing-table-defects.js';
 import { weakCertificate } from '../../../harness/rsa-certificate.js';
 import type { IngressItem } from '../../../../schemas/messages/ingress-feeds.js';
 import {
@@ -12,7 +12,7 @@ import {
   planOf,
   theEnds,
   tlsData,
-} from '../../../harness/edge-parts.js';
+} from '../../../harness/ingress-fixtures.js';
 
 interface Path {
   readonly at?: string;

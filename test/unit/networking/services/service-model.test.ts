@@ -4,7 +4,7 @@ import type { Frontend } from '../../../../networking/services/frontends.js';
 import { generatedPolicies } from '../../../harness/service-model/generated-policies.js';
 import { generatedCluster, OUTSIDER } from '../../../harness/service-model/generated-services.js';
 import { attemptOf, guardedQuestions } from '../../../harness/service-model/guarded-model.js';
-import { productFronts } from '../../../harness/service-model/product-fronts.js';
+import { productFronts } from '../../../harness/service-model/product-frontends.js';
 import { expected, type Expected, type Question, questionsOf } from '../../../harness/service-model/slow-model.js';
 import { rulesOfCluster } from '../../../model/policy-rules.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';

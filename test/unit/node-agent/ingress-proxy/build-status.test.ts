@@ -1,7 +1,7 @@
 import test from 'ava';
 import { certificateExpiries } from '../../../../node-agent/ingress-proxy/build-status.js';
 import type { ServerName, RoutingTable } from '../../../../networking/proxy/routing-table.js';
-import { tlsData } from '../../../harness/edge-parts.js';
+import { tlsData } from '../../../harness/ingress-fixtures.js';
 
 test('a certificate is read once, however many hosts have it and however often somebody asks when it ends', (t) => {
   const atMs = Date.UTC(2026, 0, 1);

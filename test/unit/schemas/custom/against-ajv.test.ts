@@ -6,7 +6,7 @@ import type { JsonSchema } from '../../../../schemas/custom/definition.js';
 import { prune } from '../../../../schemas/custom/prune.js';
 import { SchemaNode } from '../../../../schemas/custom/schema-node.js';
 import { fc } from '../../../harness/fast-check.js';
-import { ajvSchemaOf, schemas, valuesFor } from './schemas-by-chance.js';
+import { ajvSchemaOf, schemas, valuesFor } from './random-schemas.js';
 
 const SCHEMAS = 100;
 const VALUES_EACH = 200;

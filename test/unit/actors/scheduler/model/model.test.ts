@@ -2,7 +2,7 @@
 import test from 'ava';
 import { sized } from '../../../../harness/test-size.js';
 import { blindfolds, companyBlindfolds, storageBlindfolds } from './blindfolds.js';
-import { Story } from './story.js';
+import { Story } from './scenario.js';
 
 const CASES = sized({ short: 8_000, long: 50_000 });
 const BOUND_WITH_EVICTIONS = sized({ short: 800, long: 4_000 });

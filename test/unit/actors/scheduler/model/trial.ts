@@ -8,7 +8,7 @@ import { isGated, tally, whyNot } from '../../../../model/placement.js';
 import { refusal } from '../../../../model/volume-rules.js';
 import type { Recorded } from '../../controllers/fakes.js';
 import { Hall } from '../auction/hall.js';
-import { StorageKeeper } from './storage-keeper.js';
+import { StorageKeeper } from './storage-provisioner.js';
 
 export interface TrialOptions {
   readonly blindfold?: Blindfold;

@@ -2,7 +2,7 @@ import test from 'ava';
 import { formatProxyStatus } from '../../../../../cli/commands/edge/status-view.js';
 import { traceUrl } from '../../../../../cli/commands/edge/trace.js';
 import type { IngressProxyStatus } from '../../../../../networking/proxy/ingress-proxy-status.js';
-import { aService, anIngress, edgeTable, theEnds } from '../../../../harness/edge-parts.js';
+import { aService, anIngress, edgeTable, theEnds } from '../../../../harness/ingress-fixtures.js';
 
 const spec = `
 ingressClassName: troupe

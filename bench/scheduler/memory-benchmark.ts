@@ -1,0 +1,20 @@
+/** Memory per node in a bidder. */
+import { Program } from '../harness/subprocess.js';
+import type { Figure } from '../harness/report.js';
+import { programFlags } from './options.js';
+import type { NodeMemoryRun } from './node-memory.js';
+
+const run: NodeMemoryRun = { nodes: 10_000 };
+
+export async function memoryPart(): Promise<readonly Figure[]> {
+  const program = Program.start('scheduler/node-memory', programFlags());
+  try {
+    const bytes = await program.ask<number>(run);
+    await program.end();
+    return [
+      { name: 'memory per node in a bidder, 50 images', value: `${Math.round(bytes)} bytes`, note: 'aim: under 4 kB' },
+    ];
+  } finally {
+    await program.stop();
+  }
+}

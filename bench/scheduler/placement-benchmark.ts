@@ -1,0 +1,53 @@
+/** Placement without commits beside a bare scan, by turns in the same process. */
+import { median } from '../harness/distribution.js';
+import { Program } from '../harness/subprocess.js';
+import type { Figure } from '../harness/report.js';
+import { type BenchOptions, programFlags } from './options.js';
+import type { PlacementResult, PlacementRun } from './placement.js';
+
+const micros = (value: number) => `${value.toFixed(2)} µs`;
+const NODES = 5_000;
+
+/** Two sizes of calls: with much waiting, and with little. Anti-affinity over hosts has room for a pod per node. */
+const runs: readonly (PlacementRun & { readonly most: number })[] = [
+  { template: 'default', pods: 50_000, group: 1_024, nodes: NODES, most: 4 },
+  { template: 'default', pods: 50_000, group: 64, nodes: NODES, most: 4 },
+  { template: 'topology-spreading', pods: 20_000, group: 1_024, nodes: NODES, most: 20 },
+  { template: 'preferred-topology-spreading', pods: 20_000, group: 1_024, nodes: NODES, most: 20 },
+  { template: 'pod-affinity', pods: 20_000, group: 1_024, nodes: NODES, most: 20 },
+  { template: 'pod-anti-affinity', pods: 4_000, group: 1_024, nodes: NODES, most: 20 },
+  { template: 'preferred-pod-affinity', pods: 20_000, group: 1_024, nodes: NODES, most: 20 },
+];
+
+export async function placementPart(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
+  const figures: Figure[] = [];
+  for (const { most, ...run } of runs) {
+    const name = `${run.template}, ${run.group.toLocaleString('en-US')} pods a call`;
+    const rounds = await roundsOf({ ...run, pods: options.isQuick ? run.pods / 10 : run.pods }, options.rounds);
+    const ratio = median(rounds.map(({ oursMicros, bareMicros }) => oursMicros / bareMicros));
+    const value = micros(median(rounds.map(({ oursMicros }) => oursMicros)));
+    const bare = micros(median(rounds.map(({ bareMicros }) => bareMicros)));
+    say(`${name}: ${value}, bare ${bare}`);
+    figures.push({
+      name: `placement work per pod, 5,000 nodes: ${name}`,
+      value,
+      limit: `${bare} scan with sampling`,
+      ratio,
+      note: `aim: at most ${most}`,
+    });
+  }
+  return figures;
+}
+
+async function roundsOf(run: PlacementRun, count: number): Promise<PlacementResult[]> {
+  const program = Program.start('scheduler/placement', programFlags());
+  try {
+    await program.ask<PlacementResult>(run); // Until the code is compiled.
+    const rounds: PlacementResult[] = [];
+    for (let round = 1; round <= count; round++) rounds.push(await program.ask<PlacementResult>(run));
+    await program.end();
+    return rounds;
+  } finally {
+    await program.stop();
+  }
+}

@@ -1,0 +1,66 @@
+/** Each workload at each number of nodes: rounds in processes of their own, the middle one is told. */
+import { median } from '../harness/distribution.js';
+import { Program } from '../harness/subprocess.js';
+import { type Figure, ms, perSecond } from '../harness/report.js';
+import { type BenchOptions, programFlags } from './options.js';
+import type { WorkloadResult, WorkloadRun } from './run-workload.js';
+import { type Workload, workloads } from './workloads.js';
+
+export async function workloadPart(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
+  const chosen = workloads.filter(({ name }) => options.workload?.includes(name) ?? true);
+  const figures: Figure[] = [];
+  for (const workload of chosen)
+    for (const nodes of options.nodes) figures.push(await figureOf(workload, nodes, options, say));
+  return figures;
+}
+
+/** A workload that fails is told as such: the others go on. */
+async function figureOf(
+  workload: Workload,
+  nodes: number,
+  options: BenchOptions,
+  say: (text: string) => void,
+): Promise<Figure> {
+  const { isQuick } = options;
+  const name = `${workload.name}, ${(isQuick ? nodes / 10 : nodes).toLocaleString('en-US')} nodes`;
+  const results: WorkloadResult[] = [];
+  try {
+    for (let round = 1; round <= options.rounds; round++) {
+      const result = await roundOf({ workload: workload.name, nodes, isQuick });
+      results.push(result);
+      say(
+        `${name}, round ${round}: ${perSecond(result.perSecond, 'pods')}, ${Math.round(result.cpuMicros)} µs of CPU a pod, p99 ${ms(result.latencyMs.p99)}`,
+      );
+    }
+  } catch (error) {
+    const why = (error as Error).message.split('\n')[0]!;
+    say(`${name}: ${why}`);
+    return { name, value: 'failed', note: why };
+  }
+  const { aim, floor } = workload;
+  const rate = median(results.map((result) => result.perSecond));
+  return {
+    name,
+    value: perSecond(rate, 'pods'),
+    ...(floor !== undefined && { limit: `${floor} kube-scheduler` }),
+    p50: ms(median(results.map(({ latencyMs }) => latencyMs.p50))),
+    p99: ms(median(results.map(({ latencyMs }) => latencyMs.p99))),
+    note: [
+      `${results[0]!.pods} pods`,
+      `${Math.round(median(results.map(({ cpuMicros }) => cpuMicros)))} µs of CPU each`,
+      ...(aim === undefined ? [] : [`aim ${aim.toLocaleString('en-US')}`]),
+    ].join(', '),
+  };
+}
+
+/** In a process of its own. */
+export async function roundOf(run: WorkloadRun): Promise<WorkloadResult> {
+  const program = Program.start('scheduler/run-workload', programFlags());
+  try {
+    const result = await program.ask<WorkloadResult>(run);
+    await program.end();
+    return result;
+  } finally {
+    await program.stop();
+  }
+}

@@ -1,0 +1,90 @@
+/** NATS and Redis are away, each for half a minute: what runs is not touched, and everything resumes by itself. `npm run check:chaos-away`. */
+import { isDeepStrictEqual } from 'node:util';
+import { setTimeout as pause } from 'node:timers/promises';
+import { aDeployment } from '../../harness/a-workload.js';
+import type { RunScene } from '../chaos-run.js';
+import type { Answer } from '../traffic/api-client.js';
+import { succeeded } from '../traffic/traffic.js';
+import { podsPath, readyPods } from './ready-pods.js';
+import { tainted } from './silence.js';
+import { type Story, usualSize, usualTraffic } from './scenario.js';
+
+const pods = 60;
+const askEveryMs = 1_000;
+/** What was under way when the server went may take its time; after that a caller is told at once or within this. */
+const afterMs = 12_000;
+
+export function away(awayMs: number): Story {
+  return {
+    about: `NATS and Redis away for ${awayMs / 1_000} s each: pods and nodes stay as they are, old reads go on, the rest answers 503 with Retry-After`,
+    size: usualSize,
+    traffic: usualTraffic,
+    async act(scene) {
+      await succeeded(() =>
+        scene.traffic.own.request(
+          'POST',
+          '/apis/apps/v1/namespaces/default/deployments',
+          aDeployment('web', { replicas: pods }),
+        ),
+      );
+      const before = await readyPods(scene.traffic.own, pods);
+      for (const server of ['NATS', 'Redis'] as const) {
+        await without(scene, server, awayMs);
+        const after = await readyPods(scene.traffic.own, pods);
+        scene.verdict.saw('pods that were there before');
+        if (!isDeepStrictEqual(after, before)) scene.verdict.broken('no pod is touched', differences(before, after));
+        const lost = await tainted(scene);
+        if (lost.size > 0) scene.verdict.broken('no node is tainted', [...lost].join(', '));
+      }
+    },
+  };
+}
+
+async function without(scene: RunScene, server: 'NATS' | 'Redis', awayMs: number): Promise<void> {
+  const { cluster, diary, beacons, census } = scene;
+  await diary.during(`${server} is killed and away for ${awayMs / 1_000} s`, async () => {
+    await (server === 'NATS' ? cluster.nats.kill() : cluster.redis.kill());
+    const goneMs = Date.now();
+    const asked: Promise<void>[] = [];
+    for (; Date.now() - goneMs < awayMs; await pause(askEveryMs))
+      asked.push(ask(scene, server, Date.now() - goneMs < afterMs));
+    await (server === 'NATS' ? cluster.nats.startAgain() : cluster.redis.start());
+    const times = await Promise.all([census.untilOwned(), beacons.touch()]);
+    diary.recovered(`${server} away, from its start on`, Math.max(...times));
+    await Promise.all(asked);
+  });
+}
+
+/** An old read, and what can't be done now. */
+async function ask({ traffic, verdict }: RunScene, server: string, isEarly: boolean): Promise<void> {
+  const old = await traffic.own.request('GET', `${podsPath}?resourceVersion=0`);
+  verdict.saw(`old reads without ${server}`);
+  if (old.kind !== 'answered' || old.code !== 200) verdict.broken('old reads go on', `without ${server}: ${told(old)}`);
+  else if (old.body.items.length < pods)
+    verdict.broken('old reads go on', `without ${server}: ${old.body.items.length} pods`);
+  if (isEarly) return;
+  const now = await traffic.own.request('GET', podsPath);
+  if (server === 'NATS') {
+    verdict.saw('newest reads without NATS');
+    if (now.kind !== 'answered' || now.code !== 200) verdict.broken('newest reads go on without NATS', told(now));
+    return;
+  }
+  verdict.saw('reads refused without Redis');
+  // It may have come back while we asked.
+  if (now.kind !== 'answered' || (now.code !== 200 && (now.code !== 503 || !now.retryAfter)))
+    verdict.broken('without Redis it is 503 with Retry-After', told(now));
+}
+
+const told = (answer: Answer): string =>
+  answer.kind === 'answered'
+    ? `${answer.code} ${answer.body?.message ?? ''}, Retry-After ${answer.retryAfter}`
+    : `${answer.kind}: ${answer.why}`;
+
+function differences(before: Record<string, unknown>, after: Record<string, unknown>): string {
+  const names = new Set([...Object.keys(before), ...Object.keys(after)]);
+  const changed = [...names].filter((name) => !isDeepStrictEqual(before[name], after[name]));
+  return changed
+    .slice(0, 10)
+    .map((name) => `${name}: ${JSON.stringify(before[name])} → ${JSON.stringify(after[name])}`)
+    .join('; ');
+}

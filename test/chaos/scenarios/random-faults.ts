@@ -1,0 +1,35 @@
+/** Faults by chance, one after the other, for TROUPE_CHAOS_MINUTES (30): `npm run check:chaos`. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { RunScene } from '../chaos-run.js';
+import { faultNamed, pickFault } from '../faults/faults.js';
+import { type Story, usualSize, usualTraffic } from './scenario.js';
+
+const calmMs = { min: 2_000, max: 8_000 };
+const violationsMax = 100;
+
+/** `names`: only these, each once in turn. `pairShare`: how often two things happen at once. */
+export function byChance(minutes: number, names: readonly string[], pairShare: number): Story {
+  const about = names.length > 0 ? names.join(', ') : `faults by chance for ${minutes} minutes`;
+  return {
+    about,
+    size: usualSize,
+    traffic: usualTraffic,
+    act: (scene) => (names.length > 0 ? inTurn(scene, names) : storm(scene, minutes, pairShare)),
+  };
+}
+
+async function inTurn(scene: RunScene, names: readonly string[]): Promise<void> {
+  for (const name of names) {
+    await faultNamed(name).act(scene);
+    await pause(calmMs.min);
+  }
+}
+
+async function storm(scene: RunScene, minutes: number, pairShare: number): Promise<void> {
+  for (const end = Date.now() + minutes * 60_000; Date.now() < end && scene.verdict.count < violationsMax; ) {
+    const fault = pickFault(scene.random);
+    const faults = scene.random.chance(pairShare) ? [fault, pickFault(scene.random, fault)] : [fault];
+    await Promise.all(faults.map((each) => each.act(scene)));
+    await pause(scene.random.between(calmMs.min, calmMs.max));
+  }
+}

@@ -1,0 +1,51 @@
+/** A third of twelve agents is cut off for a while: only their nodes are tainted. `npm run check:chaos-silence`. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { RunScene } from '../chaos-run.js';
+import type { Json } from '../traffic/api-client.js';
+import { succeeded } from '../traffic/traffic.js';
+import { type Story, usualSize } from './scenario.js';
+
+const silentAgents = 4;
+const backMaxMs = 60_000;
+
+export function silence(silentMs: number): Story {
+  return {
+    about: `silence of ${silentAgents} of 12 agents, for ${silentMs / 1_000} s taints only those`,
+    size: { ...usualSize, agents: 12, nodesPerAgent: 1 },
+    traffic: { writers: 2, names: 20, thinkMs: 200 },
+    act: (scene) => silent(scene, silentMs),
+  };
+}
+
+async function silent(scene: RunScene, silentMs: number): Promise<void> {
+  const { cluster, diary, verdict } = scene;
+  const cut = cluster.agents.slice(0, silentAgents);
+  const names = new Set(cut.map(({ process }) => `${process.name}-1`));
+  const everTainted = new Set<string>();
+  let taintedMs = 0;
+  await diary.during(`no link between NATS and ${[...names].join(', ')} for ${silentMs / 1_000} s`, async () => {
+    for (const { links } of cut) links.cut('nats');
+    const cutMs = Date.now();
+    for (; Date.now() - cutMs < silentMs; await pause(500)) {
+      for (const name of await tainted(scene)) everTainted.add(name);
+      if (everTainted.size >= names.size && taintedMs === 0) taintedMs = Date.now() - cutMs;
+    }
+    for (const { links } of cut) links.mend();
+  });
+  const began = performance.now();
+  while (performance.now() - began < backMaxMs && (await tainted(scene)).size > 0) await pause(100);
+  diary.tell(`  all silent nodes were tainted after ${(taintedMs / 1_000).toFixed(1)} s`);
+  diary.recovered('silence of agents, until no node is tainted', performance.now() - began);
+  const others = [...everTainted].filter((name) => !names.has(name));
+  if (others.length > 0) verdict.broken('only silent nodes are tainted', others.join(', '));
+  if (everTainted.size < names.size)
+    verdict.broken('silent nodes are tainted', `only ${[...everTainted].join(', ') || 'none'}`);
+  verdict.saw('nodes under taints');
+}
+
+/** Nodes that the control plane took for lost. */
+export async function tainted({ traffic }: RunScene): Promise<Set<string>> {
+  const { body } = await succeeded(() => traffic.own.request('GET', '/api/v1/nodes'));
+  const isLost = ({ spec }: Json) => spec?.taints?.some(({ key }: Json) => /unreachable|not-ready/.test(key));
+  return new Set(body.items.filter(isLost).map(({ metadata }: Json) => metadata.name as string));
+}

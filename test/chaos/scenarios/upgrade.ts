@@ -1,0 +1,42 @@
+/** A released version's cluster is upgraded, taken back and upgraded again under load, in which no request may fail: `npm run check:chaos-upgrade`. */
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { buildOf } from '../../harness/checkout.js';
+import type { RunScene } from '../chaos-run.js';
+import { unitProgramIn } from '../cluster/older-installation.js';
+import { type Story, usualSize, usualTraffic } from './scenario.js';
+
+const calmMs = 2_000;
+const ownProgram = unitProgramIn(path.resolve(import.meta.dirname, '../../../..'));
+
+/** `from` is a commit, or a folder with a build of one. */
+export function upgrade(from: string, say: (text: string) => void): Story {
+  const root = buildOf(from, say);
+  return {
+    about: `from ${from}, with its rights and its units' commands, to this version, back, and here again, one process after the other, without a failed request`,
+    size: { ...usualSize, olderRoot: root },
+    traffic: usualTraffic,
+    async act(scene) {
+      await roll(scene, 'upgraded', ownProgram);
+      await roll(scene, 'taken back', unitProgramIn(root));
+      await roll(scene, 'upgraded', ownProgram);
+      for (const [what, times] of scene.diary.answers)
+        if (!/^\d+$/.test(what)) scene.verdict.broken('an upgrade fails no request', `${what}: ${times} times`);
+    },
+  };
+}
+
+/** Hosts first, then gateways, then agents; back in reverse. */
+async function roll({ cluster, census, diary }: RunScene, what: string, program: string): Promise<void> {
+  const members = [...cluster.hosts, ...cluster.gateways, ...cluster.agents];
+  for (const { process } of program === ownProgram ? members : members.reverse()) {
+    await diary.during(`${process.name} is ${what}`, async () => {
+      await process.leave();
+      process.program = program;
+      process.start();
+      await process.ready();
+      if (process.options.role === 'host') await census.untilSettled(cluster.hosts.length);
+    });
+    await pause(calmMs);
+  }
+}

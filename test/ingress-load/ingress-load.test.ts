@@ -1,0 +1,98 @@
+/**
+ * `npm run check:edge`: clients of four protocols, while each second a pod is deleted and their routes and certificate change, and the agent is killed whenever it is back. The
+ * control plane has processes of its own, so the changes go on meanwhile. TROUPE_EDGE_SECONDS says for how long.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import test from 'ava';
+import { machineAddress } from '../../server/process/machine-address.js';
+import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
+import { findServer } from '../harness/debian-binary.js';
+import { askEdge } from '../harness/ingress-proxy-fixture.js';
+import { until } from '../harness/kubectl-session.js';
+import { freePort } from '../harness/nats-server.js';
+import { whyNot } from '../harness/on-cluster.js';
+import { rawApi } from '../harness/raw-api.js';
+import { Changes, firstObjects } from './changes.js';
+import { EdgeClients, HOSTS } from './clients.js';
+
+const seconds = Number(process.env['TROUPE_EDGE_SECONDS'] ?? 0);
+const found = findServer('haproxy');
+const missing =
+  (await whyNot({ runtime: 'docker' })) ?? whyNoCluster() ?? (found.binary === undefined ? found.why : undefined);
+const why = seconds > 0 ? missing : 'npm run check:edge runs it';
+const check = why ? test.skip : test.serial;
+
+const BACK_DEADLINE_MS = 90_000;
+
+/** The edge's own lines say which pod was tried last, and how it ended. */
+function failuresIn(dataFolder: string): string {
+  const lines = readFileSync(path.join(dataFolder, 'edge-access.log'), 'utf8').split('\n');
+  return lines
+    .filter((line) => !/" (200|101) /.test(line))
+    .slice(0, 200)
+    .join('\n');
+}
+
+check(
+  `no request fails and no WebSocket is cut while everything around them changes${why ? ` (skipped: ${why})` : ''}`,
+  async (t) => {
+    t.timeout((seconds + 300) * 1_000);
+    const ports = { address: machineAddress() ?? '127.0.0.1', http: await freePort(), https: await freePort() };
+    process.env['PATH'] = `${path.dirname(found.binary!)}:${process.env['PATH']}`;
+    const nodeFlags = ['--edge-ports', `${ports.http},${ports.https}`];
+    const cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1, nodeFlags });
+    t.teardown(() => cluster.stop());
+    await cluster.kubectl.apply(...firstObjects());
+    await cluster.kubectl.ok('rollout status deployment/web --timeout=120s');
+    const ask = () => askEdge(ports, { host: HOSTS.web, isTls: true }).catch(() => undefined);
+    await until(ask, (answer) => answer?.status === 200);
+
+    const changes = new Changes(rawApi(cluster.kubeconfig));
+    /** Resolves once the edge shows that certificate or a later one. */
+    const shows = (index: number) =>
+      until(ask, (answer) => changes.fingerprints.slice(index).includes(answer?.fingerprint ?? ''), BACK_DEADLINE_MS);
+    const lives: string[] = [];
+    const note = (what: string) => lives.push(`${new Date().toISOString()} ${what}`);
+    let [kills, isOver] = [0, false];
+    const change = async () => {
+      for (const endMs = Date.now() + seconds * 1_000; Date.now() < endMs && !isOver; )
+        await Promise.all([changes.make(), pause(1_000)]);
+      isOver = true;
+      await changes.make(); // An agent that has just been killed needs something new to show.
+    };
+    // An agent is back once it has brought HAProxy a certificate that its predecessor can't have known, and has made a pod ready: else no pod would ever be replaced.
+    const kill = async () => {
+      const [agent] = cluster.nodes;
+      while (!isOver) {
+        const known = changes.fingerprints.length;
+        await agent!.stop('SIGKILL');
+        note(`kill ${++kills}`);
+        const before = await changes.readyPods();
+        agent!.start();
+        await shows(known);
+        note('the edge follows again');
+        const hasNewPod = async () => isOver || (await changes.readyPods()).some((name) => !before.includes(name));
+        for (const endMs = Date.now() + BACK_DEADLINE_MS; !(await hasNewPod()); await pause(500))
+          if (Date.now() > endMs) throw new Error('the agent makes no pod ready');
+      }
+    };
+    const clients = new EdgeClients(ports);
+    clients.start();
+    try {
+      await Promise.all([change(), kill()]);
+      await shows(-1);
+    } finally {
+      isOver = true;
+      await clients.stop();
+      t.log({ ...changes.counts, kills }, clients.answers);
+    }
+    if (clients.failures.length > 0) t.log(lives.join('\n'), failuresIn(cluster.nodes[0]!.dataFolder));
+    t.deepEqual(clients.failures, []);
+    for (const kind of ['http/1.1 200', 'http/2 200', 'grpc 200', 'websocket ended by its pod'])
+      t.true((clients.answers[kind] ?? 0) > 0, kind);
+    const { replicas } = (await cluster.kubectl.get('deployment web')).spec;
+    t.true(changes.counts.pods > replicas, 'agents have lived long enough to replace pods');
+  },
+);

@@ -1,0 +1,49 @@
+/** Faults on purpose where each process has the rights of its role and no others. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { type RoleName, RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
+import { freePort } from '../harness/nats-server.js';
+import { runTroupe } from '../harness/troupe-process.js';
+import { RightsStage } from './acl-stage.js';
+
+const why = whyNoCluster();
+const real = why === undefined ? test : (title: string) => test.skip(`${title} (${why})`, () => {});
+
+real('an operator whose key allows chaos reaches hosts, gateways and, through a host, agents', async (t) => {
+  const data = mkdtempSync(path.join(tmpdir(), 'troupe-chaos-rights-'));
+  const stage = new RightsStage(t);
+  stage.ends(() => rmSync(data, { recursive: true, force: true }));
+  stage.make({ cluster: 'c', hosts: '1', gateways: '1', nodes: 'sim:2', allowChaos: true });
+  const nats = await stage.nats();
+  const redis = await stage.redis();
+  const bus = ['--cluster', 'c', '--bus', `nats://127.0.0.1:${nats.port}`];
+  const keyOf = (member: string) => ['--bus-nkey-file', path.join(stage.out, 'c', member, 'bus.nkey')];
+  const storeOf = (member: string) => [
+    `--store=redis://c.${member}@127.0.0.1:${redis.port}`,
+    `--store-password-file=${path.join(stage.out, 'c', member, 'store.password')}`,
+  ];
+  const start = (role: RoleName, name: string, ...flags: readonly string[]) => {
+    const own = ['--name', name, '--allow-chaos', ...keyOf(`${role}.${name}`), ...flags];
+    const one = new RoleProcess(role, path.join(data, name), [...bus, ...own]);
+    stage.ends(() => one.stop());
+    return one;
+  };
+  const host = start('host', 'host-1', ...storeOf('host.host-1'));
+  const api = ['--api', `127.0.0.1:${await freePort()}`];
+  const gateway = start('gateway', 'gateway-1', ...storeOf('gateway.gateway-1'), ...api);
+  const agent = start('node', 'sim', '--runtime', 'simulated', '--nodes', '2');
+  await Promise.all([host, agent].map((one) => one.prints(/ ready after/)));
+  await gateway.prints(/kubeconfig +\S+/);
+
+  const troupe = async (...args: string[]) => (await runTroupe([...args, ...bus, ...keyOf('operator.admin')])).stdout;
+  const said = await troupe('chaos', 'delay', 'changes.>', '--rate', '0.1', '--for', '30s');
+  for (const who of ['agent sim', 'gateway gateway-1', 'host host-1'])
+    t.true(said.includes(`${who}: delay changes.>`), said);
+  t.regex(await troupe('chaos', 'status'), /^agent +sim +\d+ +delay changes\.>/m);
+  t.regex(await troupe('chaos', 'calm'), /agent sim: calm/);
+  t.is(await troupe('chaos', 'kill', 'agent', 'sim-2'), 'agent sim: killed\n');
+  t.is(await agent.ended(), null);
+  t.deepEqual(nats.log.match(/.*Violation.*/g), null);
+});

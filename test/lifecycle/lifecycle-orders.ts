@@ -1,0 +1,72 @@
+/** The steps of a life in orders that seeds give, under the eyes of clients on all sides. */
+import type { ClusterClient } from '../../client/cluster-client.js';
+import type { Progress } from '../../server/process/progress.js';
+import { SeededRandom } from '../simulation/world/seeded-random.js';
+import { LifeClients, type StepVerdict } from './lifecycle-clients.js';
+import { type Cluster, stepsOf } from './lifecycle-steps.js';
+import { wellAgain } from './machine-faults.js';
+
+/** What is promised. */
+const PAUSE_MAX_MS = 5_000;
+
+export interface LifeOrders {
+  readonly cluster: Cluster;
+  readonly client: ClusterClient;
+  /** Names the address that the machines share. */
+  readonly kubeconfig: string;
+  readonly progress: Progress;
+  readonly orders: number;
+  readonly seed: number;
+  /** Steps are taken whose names it matches. */
+  readonly only: RegExp;
+  readonly nodesReady: () => Promise<void>;
+  /** Is told of a pause that somebody should look into. */
+  readonly onLongPause: (verdict: StepVerdict) => void;
+}
+
+/** Answers whether every promise was kept. */
+export async function liveInOrders(story: LifeOrders): Promise<boolean> {
+  const { cluster, client, kubeconfig, progress, orders, seed, only, nodesReady, onLongPause } = story;
+  const outside = () => ['nsenter', `--net=/proc/${cluster.lab.network.pid}/ns/net`];
+  const inside = cluster.control.map((machine) => ({
+    name: machine.plan.name,
+    way: () => (machine.pid === undefined ? undefined : ['nsenter', '-a', '-t', machine.pid]),
+  }));
+  const clients = new LifeClients(kubeconfig, outside, inside);
+  const verdicts: StepVerdict[] = [];
+  try {
+    for (let order = 0; order < orders; order++) {
+      progress.say(`Order ${order + 1} of ${orders}, seed ${seed + order}`);
+      for (const step of stepsOf(cluster, new SeededRandom(seed + order, 'life'))) {
+        if (!only.test(step.name)) continue;
+        await wellAgain(cluster.control);
+        await clients.next();
+        progress.say(`  ${step.name} …`);
+        await step.take(clients);
+        await wellAgain(cluster.control);
+        const verdict = await clients.judge(client);
+        verdicts.push(verdict);
+        progress.say(`    ${saidOf(verdict)}`);
+        if (verdict.pauseMs > PAUSE_MAX_MS) onLongPause(verdict);
+        await nodesReady();
+      }
+    }
+  } finally {
+    await clients.end();
+  }
+  progress.say(summaryOf(verdicts));
+  return verdicts.length > 0 && verdicts.every(({ lost, stale }) => lost.length === 0 && stale === 0);
+}
+
+function saidOf({ written, lost, stale, pauseMs, slowestMs, failed }: StepVerdict): string {
+  const refused = [...failed].map(([answer, count]) => `${answer} × ${count}`).join(', ');
+  const slow = `no write for ${Math.round(pauseMs)} ms, the slowest took ${Math.round(slowestMs)} ms`;
+  return `${written} writes acknowledged, ${lost.length} lost, ${stale} stale reads; ${slow}${refused && `; failed: ${refused}`}`;
+}
+
+function summaryOf(verdicts: readonly StepVerdict[]): string {
+  const pauses = verdicts.map(({ pauseMs }) => Math.round(pauseMs)).toSorted((a, b) => a - b);
+  const sum = (of: (verdict: StepVerdict) => number) => verdicts.reduce((total, verdict) => total + of(verdict), 0);
+  const [median, longest] = [pauses[Math.floor(pauses.length / 2)], pauses.at(-1)];
+  return `${verdicts.length} steps, ${sum(({ written }) => written)} writes acknowledged, ${sum(({ lost }) => lost.length)} lost, ${sum(({ stale }) => stale)} stale reads; no write for: median ${median} ms, longest ${longest} ms`;
+}

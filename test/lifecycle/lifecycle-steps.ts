@@ -1,0 +1,135 @@
+/** What happens to a cluster of three control machines and one that runs pods. Each step leaves it with these four, so that they can come in any order. */
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
+import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
+import type { BareLab } from '../../tools/lab/bare-lab.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
+import { SystemRandom } from '../../runtime/process/random.js';
+import { until } from '../harness/kubectl-session.js';
+import { okIn, tokenIn, typedIn, typedOf } from '../harness/machine-commands.js';
+import type { SeededRandom } from '../simulation/world/seeded-random.js';
+import type { LifeClients } from './lifecycle-clients.js';
+import { type MachineFault, machineFaults, wellAgain } from './machine-faults.js';
+import { shuffled } from './shuffled.js';
+
+export interface Cluster {
+  readonly lab: BareLab;
+  readonly control: readonly LabMachine[];
+  readonly agent: LabMachine;
+  /** Flags of `join` and `restore`. */
+  readonly runtime: readonly string[];
+  /** The folder of a later version. */
+  readonly next: string;
+}
+
+export interface LifeStep {
+  readonly name: string;
+  take(clients: LifeClients): Promise<void>;
+}
+
+/** Long enough for all to change hands, and shorter than a node may be silent. */
+const FAULT_MIN_MS = 6_000;
+const FAULT_MAX_MS = 12_000;
+const BACK_WITHIN_MS = 120_000;
+const DAY_MS = 86_400_000;
+const BACKUP = 'var/lib/life.backup';
+
+/** The seed decides their order, whom they meet, and for how long. */
+export function stepsOf(cluster: Cluster, random: SeededRandom): readonly LifeStep[] {
+  const some = () => shuffled(cluster.control, random);
+  const faults = shuffled(machineFaults, random);
+  const struck = (who: string, find: () => Promise<LabMachine>, fault: MachineFault): LifeStep => {
+    const ms = FAULT_MIN_MS + random.next() * (FAULT_MAX_MS - FAULT_MIN_MS);
+    const name = `${who} ${fault.name} for ${(ms / 1_000).toFixed(1)} s`;
+    return { name, take: async () => fault.strike(cluster.lab, await find(), ms) };
+  };
+  const steps = [
+    ...some().map((machine, i) => struck(machine.plan.name, async () => machine, faults[i % faults.length]!)),
+    // A master that wakes, or has clients on its side, is what may lose writes.
+    ...faults
+      .filter(({ name }) => name !== 'killed')
+      .map((one) => struck('the master', () => wellAgain(cluster.control), one)),
+    upgradeAndBack(cluster, some()),
+    agedCertificate(cluster, some()[0]!, random.next() < 0.5 ? 335 : 395),
+    restored(cluster, some()),
+    replaced(cluster, some()),
+  ];
+  return shuffled(steps, random);
+}
+
+const namesOf = (machines: readonly LabMachine[]): string => machines.map(({ plan }) => plan.name).join(', ');
+
+function upgradeAndBack({ agent, next }: Cluster, order: readonly LabMachine[]): LifeStep {
+  const machines = [...order, agent];
+  return {
+    name: `upgrade of ${namesOf(machines)}, and back`,
+    async take() {
+      for (const machine of machines) {
+        const { code, stderr } = await typedOf(next, machine, 'upgrade');
+        assert.equal(code, 0, stderr);
+      }
+      for (const machine of machines.toReversed()) await okIn(machine, 'upgrade', 'back');
+    },
+  };
+}
+
+/** Clocks can't be set ahead for NATS and etcd, so the machine's certificate is made older while the machine is off. */
+function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): LifeStep {
+  return {
+    name: `${machine.plan.name} starts with a certificate of ${days} days ago`,
+    async take() {
+      process.kill(Number(machine.pid), 'SIGKILL');
+      await until(
+        async () => machine.pid,
+        (pid) => pid === undefined,
+      );
+      const folder = new FleetDirectory(machine.fileIn('etc/troupe/fleet.json'));
+      rmSync(folder.path('certificate'));
+      ensureFleetCertificates(folder, folder.read(), {
+        clock: { now: () => Date.now() - days * DAY_MS },
+        random: new SystemRandom(),
+      });
+      assert.ok(Date.parse(new X509Certificate(folder.secret('certificate')).validTo) < Date.now() + 31 * DAY_MS);
+      lab.switchOn();
+      // It looks at what all servers show, and fails where one ends within 30 days.
+      await until(
+        () => typedIn(machine, 'certs'),
+        ({ code }) => code === 0,
+        BACK_WITHIN_MS,
+      );
+    },
+  };
+}
+
+/** The machine that runs pods alone has to come back by itself. */
+function restored({ runtime }: Cluster, machines: readonly LabMachine[]): LifeStep {
+  const [first, ...others] = machines as [LabMachine, ...LabMachine[]];
+  return {
+    name: `backup, reset of all three, restore on ${first.plan.name}`,
+    async take(clients) {
+      const saved = clients.acknowledged();
+      await okIn(first, 'backup', `/${BACKUP}`);
+      for (const machine of machines) await okIn(machine, 'reset', '--yes');
+      await okIn(first, 'restore', `/${BACKUP}`, ...runtime);
+      rmSync(first.fileIn(BACKUP));
+      // Clients know only the shared address, which nobody has before the third machine.
+      clients.expectOnly(saved);
+      const token = tokenIn(await okIn(first, 'machines', 'token', '--control', '--uses', '2'));
+      for (const machine of others) await okIn(machine, 'join', token, ...runtime);
+    },
+  };
+}
+
+function replaced({ runtime }: Cluster, machines: readonly LabMachine[]): LifeStep {
+  const [lost, other] = machines as [LabMachine, LabMachine];
+  return {
+    name: `${lost.plan.name} replaced by an empty one`,
+    async take() {
+      const token = tokenIn(await okIn(other, 'machines', 'replace', lost.plan.name));
+      await okIn(lost, 'reset', '--yes');
+      await okIn(lost, 'join', token, ...runtime);
+    },
+  };
+}

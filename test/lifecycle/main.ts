@@ -1,0 +1,143 @@
+/**
+ * `npm run check:life -- 3`: the life of a cluster on four machines of a lab, under writes: `init`, two `join`s of control machines and one by the line that `init` printed, the steps of
+ * lifecycle-steps.ts in so many orders, and `reset`. After each step every acknowledged write must be there, and all nodes ready.
+ */
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Command } from 'commander';
+import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
+import { BareLab } from '../../tools/lab/bare-lab.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
+import { ClusterClient } from '../../client/cluster-client.js';
+import { Progress } from '../../server/process/progress.js';
+import { ensureServer } from '../../tools/test-runner/test-servers.js';
+import { anotherVersion } from '../harness/another-version.js';
+import { until } from '../harness/kubectl-session.js';
+import { okIn, tokenIn } from '../harness/machine-commands.js';
+import { liveInOrders } from './lifecycle-orders.js';
+import { tracesOn } from './machine-traces.js';
+import { Writer } from './writer.js';
+
+const READY_MS = 120_000;
+const buildFolder = path.resolve(import.meta.dirname, '..', '..');
+const progress = new Progress();
+const command = new Command('npm run check:life --')
+  .description('Lives the life of a cluster on four machines of a lab.')
+  .argument('[orders]', 'in how many orders its steps are taken', Number, 3)
+  .option('--seed <number>', 'of the first order', Number, 1)
+  .option('--only <pattern>', 'steps whose names it matches, such as upgrade|restore', '')
+  .option('--simulated', "runs no containers, which saves the machines' engines")
+  .parse();
+const [orders] = command.processedArgs as [number];
+const { seed, only, simulated } = command.opts<{ seed: number; only: string; simulated?: true }>();
+
+interface NodeList {
+  readonly items: readonly { readonly status: { readonly conditions: readonly { type: string; status: string }[] } }[];
+}
+
+async function main(): Promise<boolean> {
+  if (process.getuid?.() !== 0) throw new Error('this starts a lab, which takes root');
+  const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
+  if (etcd.kind === 'absent') throw new Error(etcd.why);
+  const programFolders = [path.dirname(etcd.binary)];
+  const lab = await BareLab.start({ machines: 4, hasEngine: !simulated, programFolders, onTurn: () => {} });
+  try {
+    await progress.step('Starting four machines', () => lab.ready());
+    return await live(lab);
+  } catch (error) {
+    keepLogs(lab);
+    throw error;
+  } finally {
+    await lab.end();
+  }
+}
+
+async function live(lab: BareLab): Promise<boolean> {
+  const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
+  // The bridge that an engine makes at its start is no trace of Troupe.
+  for (const machine of simulated ? [] : lab.machines)
+    await until(
+      async () => tracesOn(machine),
+      (traces) => traces.includes('inet 172.17.'),
+    );
+  const before = new Map(lab.machines.map((machine) => [machine, tracesOn(machine)]));
+  const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
+  const runtime = simulated ? ['--runtime', 'simulated'] : [];
+  const printed = await progress.step('init on m1', () => okIn(m1, 'init', ...addresses, ...runtime));
+  const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) });
+  const writer = new Writer(client);
+  const results: boolean[] = [];
+
+  const step = async (title: string, work: () => Promise<unknown>, nodes: number) => {
+    await progress.step(title, work);
+    await allReady(client, nodes);
+    const { written, lost, pauseMs } = await writer.look();
+    progress.say(`  ${written} writes acknowledged, ${lost.length} lost; the longest pause was ${pauseMs} ms`);
+    results.push(lost.length === 0);
+  };
+
+  const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
+  await step('join on m2', () => okIn(m2, 'join', token, ...runtime), 2);
+  await step('join on m3', () => okIn(m3, 'join', token, ...runtime), 3);
+  await step('join on m4, by the line that init printed', () => okIn(m4, 'join', tokenIn(printed), ...runtime), 4);
+  await writer.end();
+  const kubeconfig = path.join(lab.folder, 'shared.kubeconfig');
+  cpSync(await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig')), kubeconfig);
+  const cluster = { lab, control: [m1, m2, m3], agent: m4, runtime, next: anotherVersion() };
+  const story = { cluster, client, kubeconfig, progress, orders, seed, only: new RegExp(only) };
+  results.push(
+    await liveInOrders({ ...story, nodesReady: () => allReady(client, 4), onLongPause: () => keepLogs(lab) }),
+  );
+  client.close();
+  for (const machine of [m4, m2, m3, m1]) {
+    await progress.step(`reset on ${machine.plan.name}`, () => okIn(machine, 'reset', '--yes'));
+    // Shared addresses end by themselves, a moment after their keeper.
+    await until(
+      async () => tracesOn(machine),
+      (traces) => traces === before.get(machine),
+    ).catch((error: Error) => Promise.reject(new Error(`${error.message}, but before: ${before.get(machine)}`)));
+  }
+  return results.every(Boolean);
+}
+
+/** What all programs have said, for whoever asks why a pause was long. */
+function keepLogs({ machines }: BareLab): void {
+  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-life-'));
+  for (const machine of machines)
+    for (const part of ['', 'keeper', 'host', 'gateway', 'machine']) {
+      const from = path.join(machine.fileIn('var/lib/troupe-machine'), part);
+      if (!existsSync(from)) continue;
+      for (const name of readdirSync(from).filter((one) => one.endsWith('.log')))
+        cpSync(path.join(from, name), path.join(folder, machine.plan.name, name));
+    }
+  progress.say(`  the logs of that time are in ${folder}`);
+}
+
+/** The kubeconfig of the first machine, as it leads there from outside of the lab. */
+function outside({ folder, network }: BareLab, m1: LabMachine): string {
+  const text = readFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
+  const file = path.join(folder, 'admin.kubeconfig');
+  writeFileSync(file, text.replace(/server: \S+/, `server: https://127.0.0.1:${network.apiPort}`), { mode: 0o600 });
+  return file;
+}
+
+/** From the third control machine on the file names the address that they share. */
+async function namingShared(kubeconfig: string): Promise<string> {
+  for (const endMs = Date.now() + READY_MS; Date.now() < endMs; await pause(200))
+    if (readFileSync(kubeconfig, 'utf8').includes(sharedApiAddress)) return kubeconfig;
+  throw new Error(`${kubeconfig} does not name ${sharedApiAddress}`);
+}
+
+async function allReady(client: ClusterClient, count: number): Promise<void> {
+  for (const endMs = Date.now() + READY_MS; ; await pause(500)) {
+    const { items } = await client.get<NodeList>('/api/v1/nodes').catch((): NodeList => ({ items: [] }));
+    const isReady = ({ status }: NodeList['items'][0]) =>
+      status.conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True');
+    if (items.length === count && items.every(isReady)) return;
+    if (Date.now() > endMs) throw new Error(`after ${READY_MS / 1000} s not all of ${count} nodes are ready`);
+  }
+}
+
+process.exitCode = (await main()) ? 0 : 1;

@@ -1,0 +1,74 @@
+/** What the stories have in common: three bare machines, and what somebody types there. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { ClusterClient } from '../../client/cluster-client.js';
+import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
+import type { BareLab } from '../../tools/lab/bare-lab.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
+import type { Progress } from '../../server/process/progress.js';
+import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+
+/** Rejects where something isn't as it was promised. */
+export type Story = (lab: BareLab, progress: Progress) => Promise<void>;
+
+export const simulated = ['--runtime', 'simulated'];
+const readyMs = 90_000;
+
+/** Waits until the cluster has these machines and no others, and all of their nodes are ready: `m1 control`, `m2 pods`. */
+export async function sees(machine: LabMachine, wanted: readonly string[]): Promise<void> {
+  let seen: readonly string[] = [];
+  for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500)) {
+    const { stdout } = await typedIn(machine, 'machines', '-o', 'json');
+    const rows: readonly { name: string; role: string; node: string }[] = stdout === '' ? [] : JSON.parse(stdout);
+    seen = rows.map(({ name, role, node }) => (node === 'Ready' ? `${name} ${role}` : `${name} ${role} ${node}`));
+    if (seen.join() === wanted.join()) return;
+  }
+  assert.deepEqual(seen, wanted);
+}
+
+/** Three control machines with shared addresses. */
+export async function threeControlMachines({ machines }: BareLab, progress: Progress): Promise<void> {
+  const [m1, m2, m3] = machines as [LabMachine, LabMachine, LabMachine];
+  const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
+  await progress.step('init and two joins', async () => {
+    await okIn(m1, 'init', ...addresses, ...simulated);
+    const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
+    for (const machine of [m2, m3]) await okIn(machine, 'join', token, ...simulated);
+    await sees(m1, ['m1 control', 'm2 control', 'm3 control']);
+  });
+}
+
+/** Somebody outside of the lab, who finds the API wherever it is. */
+export async function clientOf({ folder, network, machines }: BareLab): Promise<ClusterClient> {
+  const text = readFileSync(machines[0]!.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
+  const kubeconfig = path.join(folder, 'admin.kubeconfig');
+  const server = `server: https://127.0.0.1:${network.apiPort}`;
+  writeFileSync(kubeconfig, text.replace(/server: \S+/, server), { mode: 0o600 });
+  return ClusterClient.connect({ kubeconfig });
+}
+
+/** Waits until the machine's programs have said it since it was switched on. */
+export async function saysIn(machine: LabMachine, words: RegExp): Promise<void> {
+  for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500))
+    if (words.test(readFileSync(path.join(machine.folder, 'log'), 'utf8'))) return;
+  throw new Error(`${machine.plan.name} never said ${words}`);
+}
+
+/** `troupe k` as the administrator, on a control machine. */
+export const ask = (machine: LabMachine, ...words: readonly string[]): Promise<string> =>
+  okIn(machine, 'k', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
+
+/** A ConfigMap of that name. */
+export const write = (machine: LabMachine, name: string): Promise<void> =>
+  create(machine, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
+
+export async function create(machine: LabMachine, manifest: object): Promise<void> {
+  writeFileSync(machine.fileIn('var/lib/written.json'), JSON.stringify(manifest));
+  await ask(machine, 'create', '-f', '/var/lib/written.json');
+}
+
+export function cutPower(machine: LabMachine): void {
+  process.kill(Number(machine.pid), 'SIGKILL');
+}

@@ -1,0 +1,24 @@
+import test from 'ava';
+import { livesOf } from './simulation-suite.js';
+
+livesOf(test, {
+  kind: 'keepers',
+  first: 1,
+  count: 150,
+  promise: 'lose no acknowledged write, show nobody less than was acknowledged, and go on by themselves',
+  expected: [
+    'Redis and keeper frozen',
+    'Redis frozen',
+    'Redis killed',
+    'keeper frozen',
+    'keeper killed',
+    'machine cut off',
+    'machine deaf',
+    'machine dies',
+    'machine frozen',
+    'machine frozen at a vote',
+    'machine not heard',
+    'machine paused',
+  ],
+  timesMin: 20,
+});

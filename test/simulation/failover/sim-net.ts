@@ -1,0 +1,76 @@
+/** What connects machines, and the addresses that they have: a kernel takes one back by itself, also while everything else of its machine is frozen or dead. */
+import { failoverTimings, ownerExpiryMs } from '../../../fleet/failover/failover-timings.js';
+import type { Life } from '../world/sim-process.js';
+import type { SeededRandom } from '../world/seeded-random.js';
+import type { World } from '../world/world.js';
+
+const DELAY_MAX_MS = 3;
+
+export class SimNet {
+  readonly #random: SeededRandom;
+  /** Machines that are not heard, or hear nothing. */
+  readonly mute = new Set<string>();
+  readonly deaf = new Set<string>();
+  /** `address machine` → when the kernel takes it back. */
+  readonly #endsMs = new Map<string, number>();
+  /** Machines whose kernels stand still, since when; and when they went on. */
+  readonly #pausedMs = new Map<string, number>();
+  readonly #resumedMs = new Map<string, number>();
+
+  constructor(private readonly world: World) {
+    this.#random = world.random('net');
+  }
+
+  isLinked(from: string, to: string): boolean {
+    return from === to || !(this.mute.has(from) || this.deaf.has(to));
+  }
+
+  /** Done at the other end, if the way is open and somebody lives there; later if that one is frozen. */
+  send(from: string, to: string, receiver: Life, fn: () => void): void {
+    if (this.isLinked(from, to)) receiver.clock.after(this.#random.next() * DELAY_MAX_MS, fn);
+  }
+
+  /** The kernel looks for ended ones at most once a second. */
+  renew(address: string, machine: string): void {
+    const lateMs = this.#random.next() * failoverTimings.kernelLateMs;
+    this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + failoverTimings.addressLifeMs + lateMs);
+  }
+
+  /** As a virtual machine: its kernel counts no time meanwhile. */
+  pause(machine: string): void {
+    this.#pausedMs.set(machine, this.world.elapsedMs);
+  }
+
+  resume(machine: string): void {
+    const sinceMs = this.#pausedMs.get(machine);
+    if (sinceMs === undefined) return;
+    const nowMs = this.world.elapsedMs;
+    this.#pausedMs.delete(machine);
+    this.#resumedMs.set(machine, nowMs);
+    for (const [key, endMs] of this.#endsMs)
+      if (key.endsWith(` ${machine}`)) this.#endsMs.set(key, endMs + nowMs - sinceMs);
+  }
+
+  /** It has just gone on, perhaps with an address that another one has by now. */
+  mayBeOfThePast(machine: string): boolean {
+    const resumedMs = this.#resumedMs.get(machine) ?? Number.NEGATIVE_INFINITY;
+    return this.#pausedMs.has(machine) || this.world.elapsedMs - resumedMs < ownerExpiryMs;
+  }
+
+  drop(address: string, machine: string): void {
+    this.#endsMs.delete(`${address} ${machine}`);
+  }
+
+  has(address: string, machine: string): boolean {
+    const atMs = this.#pausedMs.get(machine) ?? this.world.elapsedMs;
+    return (this.#endsMs.get(`${address} ${machine}`) ?? 0) > atMs;
+  }
+
+  /** Who gets what is sent there: the own machine first; else whoever answers, where two have it. */
+  ownerSeenFrom(place: string, address: string, machines: readonly string[]): string | undefined {
+    const owners = machines.filter((name) => this.has(address, name));
+    if (owners.includes(place)) return place;
+    const heard = owners.filter((name) => this.isLinked(place, name) && this.isLinked(name, place));
+    return heard.length === 0 ? undefined : this.#random.pick(heard);
+  }
+}

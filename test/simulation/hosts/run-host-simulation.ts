@@ -1,0 +1,371 @@
+/** One life of several hosts from a seed: they share the shards out, a storm of faults comes, and afterwards everything is served where it ranks. */
+import { feed } from '../../../schemas/limits.js';
+import { firstRanked } from '../../../runtime/shards/ranking.js';
+import { slotOf, slotsOf } from '../../../runtime/snapshots/slots.js';
+import { FaultyBus } from '../world/faulty-bus.js';
+import type { Life } from '../world/sim-process.js';
+import type { SeededRandom } from '../world/seeded-random.js';
+import { World } from '../world/world.js';
+import { hostOf } from '../../../runtime/snapshots/incarnation.js';
+import { HostAudit } from './host-audit.js';
+import { HostGateway } from './host-gateway.js';
+import { BUS, HostFaults, hostNameOf, type Phase } from './host-faults.js';
+import { HostUser, KEYS } from './host-user.js';
+import { HostWatchClient } from './host-watch-client.js';
+import { HostWatcher } from './host-watcher.js';
+import { ListCheck } from './list-check.js';
+import { ALL_TYPES, SimHost, TYPES } from './sim-host.js';
+import { StoreServer } from './store-server.js';
+
+export interface HostLifeReport {
+  readonly seed: number;
+  readonly commits: number;
+  readonly faults: ReadonlyMap<string, number>;
+  readonly faultsTotal: number;
+  readonly steps: number;
+  readonly virtualMs: number;
+  readonly slowestMs: number;
+  readonly digest: string;
+  readonly failure: Error | undefined;
+  readonly lastLines: readonly string[];
+}
+
+const noHomes = new Map<string, string>();
+const HOSTS = 3;
+const GATEWAYS = 2;
+const USERS_PER_GATEWAY = 8;
+const STORM_MIN_MS = 5_000;
+const STORM_MAX_MS = 240_000;
+const COMMITS_MIN = 200;
+const FAULTS_MIN = 5;
+const CALM_MAX_MS = 20_000;
+/** From a claim until every gateway has heard of what is newest: less than the second after which it is told anyway. */
+const TOLD_WITHIN_MS = 300;
+const ARMED_PHASES: readonly Phase[] = [
+  'renew',
+  'look',
+  'claim',
+  'claimed',
+  'sent',
+  'committed',
+  'catch-up',
+  // Twice what hosts seldom come to.
+  'release',
+  'release',
+  'raise',
+  'raise',
+];
+
+export async function runHostLife(seed: number): Promise<HostLifeReport> {
+  const world = new World(seed);
+  const onUnhandled = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
+  process.on('unhandledRejection', onUnhandled);
+  try {
+    return await new HostLifeRun(world).run();
+  } finally {
+    process.off('unhandledRejection', onUnhandled);
+  }
+}
+
+interface Armed {
+  readonly fault: 'crash' | 'freeze';
+  readonly phase: Phase;
+  countdown: number;
+  /** Only this one. */
+  readonly host?: SimHost;
+}
+
+class HostLifeRun {
+  readonly #audit: HostAudit;
+  readonly #faults: HostFaults;
+  readonly #server: StoreServer;
+  readonly #bus: FaultyBus;
+  readonly #hosts = new Map<string, SimHost>();
+  readonly #users: readonly HostUser[];
+  readonly #watchers: readonly HostWatcher[];
+  readonly #watchClients: readonly HostWatchClient[];
+  readonly #gateways: readonly HostGateway[];
+  readonly #lists: ListCheck;
+  readonly #chance: SeededRandom;
+  #armed: Armed | undefined;
+  #isOver = false;
+
+  constructor(private readonly world: World) {
+    this.#audit = new HostAudit(world);
+    this.#faults = new HostFaults(world);
+    this.#bus = new FaultyBus(this.#faults);
+    this.#server = new StoreServer(
+      world,
+      this.#faults,
+      this.#audit,
+      (life, phase) => this.#onPhase(life, phase),
+      () => this.#knowTheGeneration(),
+    );
+    this.#chance = world.random('host story');
+    for (let i = 1; i <= HOSTS; i++) this.#addHost(`host-${i}`);
+    const gateways = Array.from(
+      { length: GATEWAYS },
+      (_, i) => new HostGateway(world.life(`gateway-${i + 1}`), world, this.#bus, this.#server),
+    );
+    this.#gateways = gateways;
+    this.#lists = new ListCheck(world, this.#audit);
+    this.#watchers = gateways.map(({ life, caches }) => new HostWatcher(life, world, this.#audit, caches, this.#lists));
+    this.#users = gateways.flatMap((gateway, g) => this.#usersOf(gateway, g + 1));
+    const isCurrent = (storeGeneration: number) => this.#server.isCurrent(storeGeneration);
+    this.#watchClients = TYPES.map(
+      (type, i) => new HostWatchClient(`watch${i + 1}`, type, world, this.#audit, gateways, this.#lists, isCurrent),
+    );
+  }
+
+  #usersOf(gateway: HostGateway, number: number): HostUser[] {
+    return Array.from(
+      { length: USERS_PER_GATEWAY },
+      (_, i) => new HostUser(`user${number}${i + 1}`, gateway, this.world, this.#audit, this.#bus, this.#lists),
+    );
+  }
+
+  async run(): Promise<HostLifeReport> {
+    const { world } = this;
+    this.#story().then(
+      () => {
+        this.#isOver = true;
+      },
+      (error: Error) => world.fail(error),
+    );
+    await world.run(() => this.#isOver);
+    if (!world.failure && !this.#isOver) world.broken('the world goes on', 'nothing is left to do');
+    return this.#report();
+  }
+
+  #addHost(name: string): SimHost {
+    const host = new SimHost(name, this.world, this.#bus, this.#server, this.#audit);
+    this.#hosts.set(name, host);
+    return host;
+  }
+
+  async #story(): Promise<void> {
+    for (const host of this.#hosts.values())
+      this.world.schedule(this.world.nature, this.#chance.next() * 500, () => host.start());
+    for (const watcher of this.#watchers) watcher.start();
+    for (const client of this.#watchClients) void client.run();
+    await this.#settled();
+    await this.#storm();
+    await this.#settled();
+    await this.#sleep(feed.retryMaxMs); // A reader whose store was away may look again only then.
+    await this.#lastWord();
+    for (const type of TYPES) for (const key of this.#audit.keys(type)) await this.#users[0]!.read(type, key);
+    this.#judge();
+  }
+
+  async #storm(): Promise<void> {
+    const { world } = this;
+    const beganMs = world.elapsedMs;
+    this.#faults.isStorm = true;
+    const isOn = () => {
+      const forMs = world.elapsedMs - beganMs;
+      if (forMs < STORM_MIN_MS) return true;
+      return forMs < STORM_MAX_MS && (this.#audit.commits < COMMITS_MIN || this.#faults.total < FAULTS_MIN);
+    };
+    const users = this.#users.map((user) => user.run(isOn));
+    while (isOn()) {
+      await this.#sleep(this.#chance.next() * 900);
+      this.#accident();
+    }
+    this.#faults.isStorm = false;
+    this.#armed = undefined;
+    for (const host of this.#hosts.values()) {
+      host.life?.thaw();
+      host.start();
+    }
+    await Promise.all(users);
+  }
+
+  #accident(): void {
+    const chance = this.#chance;
+    const host = chance.pick([...this.#hosts.values()]);
+    const dice = chance.next();
+    if (dice < 0.12) this.#crash(host, 'idle');
+    else if (dice < 0.24) this.#freeze(host, 'idle');
+    else if (dice < 0.5)
+      this.#armed = {
+        fault: chance.pick(['crash', 'freeze']),
+        phase: chance.pick(ARMED_PHASES),
+        countdown: chance.between(1, 12),
+      };
+    else if (dice < 0.68) this.#cut();
+    else if (dice < 0.8) this.#restartStore();
+    else if (dice < 0.88) this.#leave(host);
+    else if (dice < 0.94 && this.#hosts.size < HOSTS + 1 && !this.#server.needsWhoKnows) {
+      this.#faults.count('join', 'idle', '');
+      this.#addHost(`host-${this.#hosts.size + 1}`).start();
+    } else if (host.life) {
+      this.#faults.count('clock jump', 'idle', host.name);
+      host.life.clockOffsetMs += (chance.next() - 0.5) * 7_200_000;
+    }
+  }
+
+  #onPhase(life: Life, phase: Phase): void {
+    const armed = this.#armed;
+    const host = this.#hosts.get(hostNameOf(life));
+    if (armed?.phase !== phase || host?.life !== life || (armed.host ?? host) !== host) return;
+    if (--armed.countdown > 0) return;
+    this.#armed = undefined;
+    if (armed.fault === 'crash') this.#crash(host, phase);
+    else this.#freeze(host, phase);
+  }
+
+  #crash(host: SimHost, phase: Phase): void {
+    if (!host.life || this.#server.needsWhoKnows) return;
+    this.#faults.count('crash', phase, host.name);
+    host.kill();
+    this.world.schedule(this.world.nature, this.#chance.next() * this.#chance.pick([100, 6_000]), () => host.start());
+  }
+
+  #freeze(host: SimHost, phase: Phase): void {
+    if (!host.life || host.life.isFrozen) return;
+    this.#faults.count('freeze', phase, host.name);
+    host.freeze(this.#chance.next() * this.#chance.pick([300, 2_500, 7_000]));
+  }
+
+  #cut(): void {
+    const chance = this.#chance;
+    if (chance.chance(0.25)) return this.#cutOff(chance.pick([...this.#hosts.keys()]));
+    const names = [...this.#hosts.keys(), 'store', 'gateway-1', 'gateway-2'];
+    const [from, to] = [chance.pick([...this.#hosts.keys()]), chance.pick(names)];
+    const forMs = chance.next() * chance.pick([500, 5_000]);
+    this.#faults.count('link cut', 'idle', `${from} → ${to} for ${Math.round(forMs)} ms`);
+    this.#faults.cut(from, to, forMs);
+    if (chance.chance(0.5)) this.#faults.cut(to, from, forMs);
+  }
+
+  /** From the bus alone, which is long enough for the others to take its shards, or not. */
+  #cutOff(name: string): void {
+    const forMs = this.#chance.next() * this.#chance.pick([2_000, 10_000]);
+    this.#faults.count('bus cut', 'idle', `${name} for ${Math.round(forMs)} ms`);
+    this.#faults.cut(name, BUS, forMs);
+    this.#faults.cut(BUS, name, forMs);
+  }
+
+  #restartStore(): void {
+    const chance = this.#chance;
+    if (this.#server.isAway) return;
+    const losesTail = chance.chance(0.6);
+    const awayMs = chance.next() * chance.pick([100, 1_500, 4_000]);
+    this.#faults.count(losesTail ? 'tail lost' : 'store restart', 'idle', `${Math.round(awayMs)} ms`);
+    this.#server.restart(awayMs, losesTail);
+  }
+
+  #knowTheGeneration(): boolean {
+    return [...this.#hosts.values()].every(
+      ({ life, running }) =>
+        life && !life.isFrozen && (running?.membership.seenGeneration ?? -1) >= this.#server.generation,
+    );
+  }
+
+  #leave(host: SimHost): void {
+    if (!host.running || host.isLeaving || this.#server.needsWhoKnows) return;
+    this.#faults.count('leave', 'release', host.name);
+    void host
+      .leave()
+      .then(() => this.#sleep(this.#chance.next() * 3_000))
+      .then(() => host.start());
+  }
+
+  /** No more faults: every shard is served by the host that ranks first for it, and stays there. */
+  async #settled(): Promise<void> {
+    const untilMs = this.world.elapsedMs + CALM_MAX_MS;
+    for (;;) {
+      await this.#sleep(100);
+      for (const host of this.#hosts.values()) host.start();
+      const problems = await this.#problems();
+      if (problems.length === 0) return;
+      if (this.world.elapsedMs > untilMs)
+        throw new Error(
+          `every shard is served where it ranks, and every gateway sees everything: ${problems.length} are not: ${problems.slice(0, 5).join('; ')}`,
+        );
+    }
+  }
+
+  async #problems(): Promise<string[]> {
+    const problems = [...this.#watchers, ...this.#watchClients].flatMap((watcher) => watcher.missing());
+    const names = [...this.#hosts.keys()];
+    for (const type of ALL_TYPES) {
+      for (let slot = 0; slot < slotsOf(type); slot++) {
+        const { token } = await this.#server.truth.owner(type, slot);
+        const wanted = firstRanked(names, type, slot, noHomes)!;
+        const owner = this.#hosts.get(wanted)?.running;
+        const held = owner?.shards.token(type, slot);
+        if (!token || hostOf(token.incarnation) !== wanted || held?.epoch !== token.epoch)
+          problems.push(
+            `${type}#${slot}: ${token?.incarnation ?? 'nobody'} for ${wanted}, which ${held ? 'has' : 'has not'} a token`,
+          );
+      }
+    }
+    return problems;
+  }
+
+  /**
+   * The owner of a type's slot 0 commits and is gone before it has told anybody, and nothing else happens. Whoever claims the shard tells at once what is newest: every
+   * gateway sees it without being asked for anything.
+   */
+  async #lastWord(): Promise<void> {
+    const type = this.#chance.pick(TYPES);
+    const owner = this.#hosts.get(firstRanked([...this.#hosts.keys()], type, 0, noHomes)!)!;
+    const key = KEYS.map((name) => `default/${name}`).find((each) => slotOf(type, each) === 0);
+    if (key === undefined) return;
+    const user = this.#users[0]!;
+    const exists = (await user.read(type, key)) !== undefined;
+    const [life, before] = [owner.life, this.#audit.newest(type)];
+    this.#armed = { fault: 'crash', phase: 'committed', countdown: 1, host: owner };
+    const word = user.turn(type, key, exists);
+    while (owner.life === life && this.#audit.newest(type) === before) await this.#sleep(1);
+    await this.#heard(type, this.world.elapsedMs);
+    this.#armed = undefined;
+    await word;
+  }
+
+  async #heard(type: string, sinceMs: number): Promise<void> {
+    const newest = this.#audit.newest(type);
+    const isBehind = ({ caches }: HostGateway) => caches.loaded(type)!.revision < newest;
+    while (this.#gateways.some(isBehind)) {
+      await this.#sleep(20);
+      const claimedMs = this.#audit.grantedMs(type, 0);
+      if (claimedMs > sinceMs && this.world.elapsedMs - claimedMs > TOLD_WITHIN_MS)
+        throw new Error(`who has claimed a shard tells at once what is newest: ${type} ${newest} was not heard of`);
+      if (this.world.elapsedMs - sinceMs > CALM_MAX_MS) throw new Error(`nobody has told of ${type} ${newest}`);
+    }
+  }
+
+  #judge(): void {
+    for (const id of this.#users.flatMap(({ refused }) => refused)) {
+      const committed = this.#audit.committedBy(id);
+      if (committed) this.world.broken('what was refused never happens', `${id} was refused, and made ${committed}`);
+    }
+    const { commits } = this.#audit;
+    const { total } = this.#faults;
+    if (commits < COMMITS_MIN || total < FAULTS_MIN)
+      this.world.broken('a life is not empty', `${commits} commits, ${total} faults`);
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.world.schedule(this.world.nature, ms, resolve);
+    });
+  }
+
+  #report(): HostLifeReport {
+    const { seed, steps, elapsedMs, failure, trace } = this.world;
+    return {
+      seed,
+      steps,
+      failure,
+      commits: this.#audit.commits,
+      faults: this.#faults.counts,
+      faultsTotal: this.#faults.total,
+      virtualMs: elapsedMs,
+      slowestMs: Math.max(...this.#users.map(({ slowestMs }) => slowestMs)),
+      lastLines: trace.lines,
+      digest: trace.digest(),
+    };
+  }
+}

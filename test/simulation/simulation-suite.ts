@@ -1,0 +1,53 @@
+/** Declares the tests of one kind of simulation: determinism, a range of seeds, and the faults that these must cover. */
+import type { TestFn } from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
+import { failureText, type LifeKind, lifeKinds } from './simulation-kinds.js';
+
+export interface LivesPart {
+  readonly kind: LifeKind;
+  readonly first: number;
+  readonly count: number;
+  /** Seeds first to last … */
+  readonly promise: string;
+  /** What must have struck over this part's seeds, and how often. */
+  readonly expected: readonly string[];
+  readonly timesMin: number;
+}
+
+const SEEDS_PER_TEST = 25;
+const LINES = 25;
+
+export function livesOf(test: TestFn, { kind, first, count, promise, expected, timesMin }: LivesPart): void {
+  const totals = new Map<string, number>();
+  const live = lifeKinds[kind];
+  Error.stackTraceLimit = 0; // Errors are made by the thousand here, and a seed that failed is lived again to be looked at.
+
+  test.serial('a seed repeats its life exactly, and another seed lives another', async (t) => {
+    const [one, again, other] = [await live(first), await live(first), await live(first + 1)];
+    t.is(again.digest, one.digest);
+    t.is(again.steps, one.steps);
+    t.not(other.digest, one.digest);
+  });
+
+  for (let from = first; from < first + count; from += SEEDS_PER_TEST) {
+    const last = Math.min(from + SEEDS_PER_TEST, first + count) - 1;
+    test.serial(`${kind} of seeds ${from} to ${last} ${promise}`, async (t) => {
+      t.timeout(deadlineFor(300_000));
+      for (let seed = from; seed <= last; seed++) {
+        const report = await live(seed);
+        for (const [fault, times] of report.faults) totals.set(fault, (totals.get(fault) ?? 0) + times);
+        if (report.failure) return t.fail(failureText(kind, report, LINES));
+      }
+      t.pass();
+    });
+  }
+
+  test.serial('each kind of fault struck often enough, in each phase of the protocol that it has', (t) => {
+    const texts = [...totals].map(([fault, times]) => `${fault}: ${times}`);
+    t.log(texts.sort().join(', '));
+    t.deepEqual(
+      expected.filter((fault) => (totals.get(fault) ?? 0) < timesMin),
+      [],
+    );
+  });
+}
