@@ -3,6 +3,9 @@ import type { H2Connection } from './h2-connection.js';
 import { watchLines } from './lasting-watch.js';
 import { objectName } from './object-name.js';
 
+/** Kubernetes needs about ten minutes for the slowest workload on two cores. */
+const DEADLINE_MINUTES = 20;
+
 export class ObjectCounter {
   readonly #seen = new Map<string, number>();
   #wake: (() => void) | undefined;
@@ -21,8 +24,15 @@ export class ObjectCounter {
     return this.#seen;
   }
 
+  /** Rejects after a deadline, because an overloaded cluster may never get there. */
   async until(count: number): Promise<void> {
-    while (this.#seen.size !== count) await new Promise<void>((resolve) => (this.#wake = resolve));
+    const deadline = AbortSignal.timeout(DEADLINE_MINUTES * 60_000);
+    deadline.onabort = () => this.#wake?.();
+    while (this.#seen.size !== count) {
+      if (deadline.aborted)
+        throw new Error(`expected ${count} objects, but counted ${this.#seen.size} after ${DEADLINE_MINUTES} minutes`);
+      await new Promise<void>((resolve) => (this.#wake = resolve));
+    }
   }
 
   #event(line: Buffer): void {
