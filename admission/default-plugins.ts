@@ -63,13 +63,13 @@ export interface PluginDependencies {
   readonly refusals?: DenialReport;
 }
 
-export function defaultPlugins(parts: PluginDependencies): readonly AdmissionPlugin[] {
-  const { caches, clock, random, turn, kinds, directory, rights, choice } = parts;
+export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlugin[] {
+  const { caches, clock, random, turn, kinds, directory, rights, choice } = deps;
   const known = new ObjectLookup(caches);
   const asks = new ObjectAsks({ directory, random, repeats: false }, 'system');
-  const webhooks = new WebhookCaller(parts);
-  const rehearsal = parts.refusals && new PluginDryRun(parts.refusals);
-  const enforced = (plugIn: AdmissionPlugin) => whenEnforced(known, plugIn, rehearsal);
+  const webhooks = new WebhookCaller(deps);
+  const rehearsal = deps.refusals && new PluginDryRun(deps.refusals);
+  const enforced = (plugin: AdmissionPlugin) => whenEnforced(known, plugin, rehearsal);
   const all = [
     namespaceLifecycle,
     enforced(limitRanger(caches)),

@@ -81,14 +81,14 @@ export const watchObjects = <T extends KubeObject>(caches: ResourceCaches, type:
     mayMatter: ({ kind }) => kind !== 'marker',
   });
 
-type IsMeant = (labels: CacheEntry['labels']) => boolean;
+type Matcher = (labels: CacheEntry['labels']) => boolean;
 
 /** Follows whether any object exists, or any whose labels match. The latter may require a full scan. */
-export const watchPresence = (caches: ResourceCaches, type: string, isMeant?: IsMeant): DerivedValue<boolean> =>
+export const watchPresence = (caches: ResourceCaches, type: string, matches?: Matcher): DerivedValue<boolean> =>
   new DerivedValue(caches, type, {
     read: (cache) =>
-      isMeant ? cache.page({ limit: 1, matches: ({ labels }) => isMeant(labels) }).entries.length > 0 : cache.size > 0,
-    mayMatter: ({ entry, previous }) => !isMeant || isMeant(entry?.labels) || isMeant(previous?.labels),
+      matches ? cache.page({ limit: 1, matches: ({ labels }) => matches(labels) }).entries.length > 0 : cache.size > 0,
+    mayMatter: ({ entry, previous }) => !matches || matches(entry?.labels) || matches(previous?.labels),
   });
 
 /** True if the cache is loaded and has no such objects in the namespace. */

@@ -23,7 +23,7 @@ import { provideNamespace } from './plugins/optional/namespace-auto-provision.js
 import { podNodeSelector } from './plugins/optional/pod-node-selector.js';
 import { podTolerationRestriction } from './plugins/optional/pod-toleration-restriction.js';
 
-type Make = (parts: OptionalPluginDependencies) => AdmissionPlugin;
+type Make = (deps: OptionalPluginDependencies) => AdmissionPlugin;
 
 /**
  * Creates a client for the webhook that a kubeconfig names. Throws a descriptive Error if the kubeconfig is invalid.
@@ -38,10 +38,10 @@ interface OptionalPlugin {
   readonly configured: (configuration: unknown, reviewsBy: Reviews) => Make;
 }
 
-const plain = (plugIn: AdmissionPlugin, before: string): OptionalPlugin => ({
-  name: plugIn.name,
+const plain = (plugin: AdmissionPlugin, before: string): OptionalPlugin => ({
+  name: plugin.name,
   before,
-  configured: () => () => plugIn,
+  configured: () => () => plugin,
 });
 
 /** In Kubernetes' order. */
@@ -168,10 +168,10 @@ export function plugInChoice({ enabled, disabled, configurationOf, reviewsBy }: 
     podSecurity: security === undefined ? undefined : about('PodSecurity', () => parsePodSecuritySettings(security)),
     limitedResources: quota === undefined ? undefined : about('ResourceQuota', () => parseLimitedResources(quota)),
     provideNamespace: enabled.includes(AUTO_PROVISION) ? provideNamespace : undefined,
-    arranged: (byDefault, parts) =>
-      byDefault.flatMap((plugIn) => [
-        ...chosen.filter(({ before }) => before === plugIn.name).map(({ make }) => make(parts)),
-        ...(disabled.includes(plugIn.name) ? [] : [plugIn]),
+    arranged: (byDefault, deps) =>
+      byDefault.flatMap((plugin) => [
+        ...chosen.filter(({ before }) => before === plugin.name).map(({ make }) => make(deps)),
+        ...(disabled.includes(plugin.name) ? [] : [plugin]),
       ]),
   };
 }

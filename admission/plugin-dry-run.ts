@@ -15,19 +15,19 @@ export class PluginDryRun {
   constructor(private readonly book: DenialReport) {}
 
   /** Runs only webhooks and policies. Plugins that merely set defaults deny nothing. */
-  change(plugIn: AdmissionPlugin, request: AdmissionRequest, round: 1 | 2): void {
-    if (!plugIn.isForeign || round === 2) return;
+  change(plugin: AdmissionPlugin, request: AdmissionRequest, round: 1 | 2): void {
+    if (!plugin.isForeign || round === 2) return;
     // A copy, because the real write keeps modifying the draft.
     const object = request.object && cloneJson(request.object);
-    this.#try(request, async (dry) => void (await plugIn.change!({ ...dry, object }, round)));
+    this.#try(request, async (dry) => void (await plugin.change!({ ...dry, object }, round)));
   }
 
-  check(plugIn: AdmissionPlugin, request: AdmissionRequest): void {
-    this.#try(request, async (dry) => plugIn.check!(dry));
+  check(plugin: AdmissionPlugin, request: AdmissionRequest): void {
+    this.#try(request, async (dry) => plugin.check!(dry));
   }
 
-  reserve(plugIn: AdmissionPlugin, request: AdmissionRequest, cluster: ResourceClient): void {
-    this.#try(request, async (dry) => void (await plugIn.reserve!(dry, cluster).take()));
+  reserve(plugin: AdmissionPlugin, request: AdmissionRequest, cluster: ResourceClient): void {
+    this.#try(request, async (dry) => void (await plugin.reserve!(dry, cluster).take()));
   }
 
   /** Skips the rehearsal if too many are running, so that a hanging webhook cannot pile them up. */
@@ -58,8 +58,8 @@ const REFUSERS = [
 ];
 
 export function summarizeDenial(message: string): string {
-  for (const refuser of REFUSERS) {
-    const found = refuser.exec(message);
+  for (const denier of REFUSERS) {
+    const found = denier.exec(message);
     if (found) return found[0];
   }
   return message.replace(/^.*? is forbidden: /, '').slice(0, limits.reasonLengthMax);

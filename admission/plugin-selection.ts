@@ -21,5 +21,5 @@ export interface PluginSelection {
   /** Creates the namespace of a user's new object. Absent unless NamespaceAutoProvision is enabled. */
   readonly provideNamespace?: ((cluster: ResourceClient, name: string) => Promise<void>) | undefined;
   /** Inserts the enabled plugins among the default ones, and removes the disabled ones. */
-  arranged(byDefault: readonly AdmissionPlugin[], parts: OptionalPluginDependencies): readonly AdmissionPlugin[];
+  arranged(byDefault: readonly AdmissionPlugin[], deps: OptionalPluginDependencies): readonly AdmissionPlugin[];
 }

@@ -1,5 +1,5 @@
 /** `help up` means `up --help`, as with git and kubectl. */
-export function helpAsFlag(words: readonly string[]): readonly string[] {
-  const [first, ...rest] = words;
-  return first === 'help' ? [...rest, '--help'] : words;
+export function helpAsFlag(args: readonly string[]): readonly string[] {
+  const [first, ...rest] = args;
+  return first === 'help' ? [...rest, '--help'] : args;
 }

@@ -33,12 +33,12 @@ async function main(argv: readonly string[]): Promise<void> {
   useCompileCache(buildDirectory);
   setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));
-  const words = helpAsFlag(argv.slice(2));
-  const [word = 'up', ...rest] = words;
+  const args = helpAsFlag(argv.slice(2));
+  const [word = 'up', ...rest] = args;
   try {
     // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
-    else await run(await commandFor(word, rest[0]), words);
+    else await run(await commandFor(word, rest[0]), args);
   } catch (error) {
     process.stderr.write(
       `troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}\n`,
@@ -47,9 +47,9 @@ async function main(argv: readonly string[]): Promise<void> {
   }
 }
 
-async function run(program: Command, words: readonly string[]): Promise<void> {
-  const hasConfig = words.some((word) => /^--config(=|$)/.test(word));
-  const expanded = hasConfig ? (await import('./config-file.js')).expandConfigFile(program, words) : words;
+async function run(program: Command, args: readonly string[]): Promise<void> {
+  const hasConfig = args.some((word) => /^--config(=|$)/.test(word));
+  const expanded = hasConfig ? (await import('./config-file.js')).expandConfigFile(program, args) : args;
   await withHelpGroups(program).parseAsync(expanded, { from: 'user' });
 }
 

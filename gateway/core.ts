@@ -115,9 +115,9 @@ export class ApiServer implements RequestHandler {
   async #remoteUserOf(request: ApiRequest, visit?: FlowTicket): Promise<User> {
     const user = await this.#access.userOf(request);
     const { path, query } = splitTarget(request.target);
-    const asked = requestAttributes(user, request.method, path, query);
-    await visit?.enter(asked);
-    await this.#access.authorize(asked, request.audit);
+    const attributes = requestAttributes(user, request.method, path, query);
+    await visit?.enter(attributes);
+    await this.#access.authorize(attributes, request.audit);
     return user;
   }
 
@@ -134,9 +134,9 @@ export class ApiServer implements RequestHandler {
 
   async #handleOther(request: ApiRequest, path: string, query: string, visit?: FlowTicket): Promise<ApiResponse> {
     if (this.parts.anonymous || !isPublic(request.method, path)) {
-      const asked = pathAttributes(await this.#access.userOf(request), request.method, path);
-      await visit?.enter(asked);
-      await this.#access.authorize(asked, request.audit);
+      const attributes = pathAttributes(await this.#access.userOf(request), request.method, path);
+      await visit?.enter(attributes);
+      await this.#access.authorize(attributes, request.audit);
     }
     const response = await this.discovery.path(request, path, new Query(query));
     if (!response) throw new NoPageError();
@@ -153,10 +153,10 @@ export class ApiServer implements RequestHandler {
     const query = queryOf(queryText);
     const known = this.#access.known(request);
     if (!known) return this.#routeLazily(request, path, query, warnings, visit);
-    const asked = resourceAttributes(known, request.method, path, query);
-    const late = this.#admitRequest(asked, query, request, visit);
+    const attributes = resourceAttributes(known, request.method, path, query);
+    const pending = this.#admitRequest(attributes, query, request, visit);
     const route = () => this.#actionFor(known, request, path, query, warnings);
-    return late ? late.then(route) : route();
+    return pending ? pending.then(route) : route();
   }
 
   async #routeLazily(
@@ -173,13 +173,15 @@ export class ApiServer implements RequestHandler {
 
   /** Applies priority and fairness, then authorization. Returns undefined if neither has to wait. */
   #admitRequest(
-    asked: AccessAttributes,
+    attributes: AccessAttributes,
     query: Query,
     { audit }: ApiRequest,
     visit?: FlowTicket,
   ): void | Promise<void> {
-    const wait = visit?.enter(asked, query);
-    return wait ? wait.then(() => this.#access.authorize(asked, audit)) : this.#access.authorize(asked, audit);
+    const wait = visit?.enter(attributes, query);
+    return wait
+      ? wait.then(() => this.#access.authorize(attributes, audit))
+      : this.#access.authorize(attributes, audit);
   }
 
   #actionFor(
@@ -190,8 +192,8 @@ export class ApiServer implements RequestHandler {
     warnings: string[],
   ): Routed | Promise<Routed> {
     const definition = this.parts.catalog.byResource(path.group, path.version, path.resource);
-    const late = definition ? undefined : this.parts.offered?.defined(path.group);
-    if (late) return late.then(() => this.#actionFor(user, request, path, query, warnings));
+    const offered = definition ? undefined : this.parts.offered?.defined(path.group);
+    if (offered) return offered.then(() => this.#actionFor(user, request, path, query, warnings));
     if (!definition) throw this.#isBuiltIn(path) ? new UnknownPathError() : new NoPageError();
     const action = actionOf(definition, request.method, path, query);
     const call = {

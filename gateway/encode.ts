@@ -17,8 +17,10 @@ export function encodeResponse(
   negotiated: Negotiated,
   headers?: ResponseHeaders,
 ): BodyResponse | Promise<BodyResponse> {
-  const isAsItIs = negotiated.encoding === 'json' && !negotiated.pretty;
-  return isAsItIs ? bytesResponse(status, json, JSON_TYPE, headers) : humanReadable(status, json, negotiated, headers);
+  const isUnchanged = negotiated.encoding === 'json' && !negotiated.pretty;
+  return isUnchanged
+    ? bytesResponse(status, json, JSON_TYPE, headers)
+    : humanReadable(status, json, negotiated, headers);
 }
 
 async function humanReadable(

@@ -76,9 +76,9 @@ export class GatewayCore {
     const address = () => this.#address;
     const served = { aggregator, offered: options.offered };
     const discovery = new Discovery(catalog, version, health, this.metrics, address, options.tokens, served);
-    const parts = { ...rest, post, watches: this.watches, authorizer: authorizer ?? new AllowAuthenticated() };
+    const deps = { ...rest, post, watches: this.watches, authorizer: authorizer ?? new AllowAuthenticated() };
     this.authenticator = new Authenticator(tokenVerifier, new CertificateValidity(clock, options.caches));
-    this.server = new ApiServer(parts, this.authenticator, discovery, this.metrics, aggregator);
+    this.server = new ApiServer(deps, this.authenticator, discovery, this.metrics, aggregator);
   }
 
   /** Closes watches cleanly and makes /readyz fail, so that load balancers stop sending requests. */

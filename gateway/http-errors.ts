@@ -15,8 +15,8 @@ export class NoPageError extends UnknownPathError {}
 
 /** An aggregated API's server is unavailable. Sent as plain text, from which clients build their own message. */
 export class UnavailableApiError extends StatusError {
-  constructor(why = 'service unavailable') {
-    super(503, 'ServiceUnavailable', why);
+  constructor(reason = 'service unavailable') {
+    super(503, 'ServiceUnavailable', reason);
   }
 }
 

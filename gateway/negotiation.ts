@@ -22,7 +22,7 @@ export interface Negotiated {
 }
 
 const ACCEPTED = ['application/json', 'application/yaml'];
-const HEADERS_REMEMBERED = 256;
+const CACHED_HEADERS_MAX = 256;
 const PLAIN: Negotiated = { encoding: 'json', shape: 'object', pretty: false, metaVersion: 'meta.k8s.io/v1' };
 
 const parsedHeaders = new Map<string, readonly MediaRange[]>();
@@ -49,7 +49,7 @@ export function mediaRanges(accept: string): readonly MediaRange[] {
     .filter(({ quality }) => quality > 0)
     .sort((a, b) => b.quality - a.quality);
   // The client controls the keys, so the cache must be bounded.
-  if (parsedHeaders.size >= HEADERS_REMEMBERED) parsedHeaders.clear();
+  if (parsedHeaders.size >= CACHED_HEADERS_MAX) parsedHeaders.clear();
   parsedHeaders.set(accept, ranges);
   return ranges;
 }

@@ -69,7 +69,7 @@ export class Query {
   }
 }
 
-const QUERIES_REMEMBERED = 512;
+const CACHED_QUERIES_MAX = 512;
 const QUERY_LENGTH_MAX = 200;
 
 const known = new Map<string, Query>();
@@ -80,7 +80,7 @@ export function queryOf(text: string): Query {
   if (query) return query;
   query = new Query(text);
   if (text.length <= QUERY_LENGTH_MAX) {
-    if (known.size >= QUERIES_REMEMBERED) known.clear(); // The client controls the keys, so the cache must be bounded.
+    if (known.size >= CACHED_QUERIES_MAX) known.clear(); // The client controls the keys, so the cache must be bounded.
     known.set(text, query);
   }
   return query;

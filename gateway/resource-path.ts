@@ -36,7 +36,7 @@ function restOf(path: string, segments: number): string | undefined {
 /** Subresources of a namespace itself; everything else after `namespaces/<name>/` is a resource in it. */
 const isNamespaceSubresource = (segment: string) => segment === 'status' || segment === 'finalize';
 
-const PATHS_REMEMBERED = 512;
+const CACHED_PATHS_MAX = 512;
 const PATH_LENGTH_MAX = 200;
 
 /** Caches parsed collection paths, which all creates and lists use. */
@@ -49,7 +49,7 @@ export function parseResourcePath(path: string): ResourcePath | undefined {
   const parsed = parse(path);
   if (parsed && parsed.name === undefined && path.length <= PATH_LENGTH_MAX && !path.endsWith('/')) {
     // The client controls the keys, so the cache must be bounded.
-    if (collections.size >= PATHS_REMEMBERED) collections.clear();
+    if (collections.size >= CACHED_PATHS_MAX) collections.clear();
     collections.set(path, parsed);
   }
   return parsed;

@@ -85,10 +85,10 @@ export class UnauthorizedError extends StatusError {
 }
 
 export class ForbiddenError extends StatusError {
-  constructor(about: ErrorSubject, why: string, causes?: StatusCause[]) {
+  constructor(about: ErrorSubject, reason: string, causes?: StatusCause[]) {
     // Non-resource URLs have no resource, and list and create requests have no name.
     const name = about.name ? ` ${JSON.stringify(about.name)}` : '';
-    super(403, 'Forbidden', `${about.resource ? `${qualified(about)}${name} is ` : ''}forbidden: ${why}`, {
+    super(403, 'Forbidden', `${about.resource ? `${qualified(about)}${name} is ` : ''}forbidden: ${reason}`, {
       ...subjectDetails(about),
       ...(causes ? { causes } : {}),
     });
@@ -115,20 +115,20 @@ export class AlreadyExistsError extends StatusError {
 /** Every name generated from `generateName` was already taken. The client may retry. */
 export class GeneratedNameError extends StatusError {
   constructor({ message, details }: AlreadyExistsError) {
-    const why = 'the server was not able to generate a unique name for the object';
-    super(409, 'AlreadyExists', `${message}, ${why}`, { ...details, retryAfterSeconds: 1 });
+    const reason = 'the server was not able to generate a unique name for the object';
+    super(409, 'AlreadyExists', `${message}, ${reason}`, { ...details, retryAfterSeconds: 1 });
   }
 }
 
 export class ConflictError extends StatusError {
   constructor(
     about: ErrorSubject,
-    why = 'the object has been modified; please apply your changes to the latest version and try again',
+    reason = 'the object has been modified; please apply your changes to the latest version and try again',
   ) {
     super(
       409,
       'Conflict',
-      `Operation cannot be fulfilled on ${qualified(about)} ${JSON.stringify(about.name)}: ${why}`,
+      `Operation cannot be fulfilled on ${qualified(about)} ${JSON.stringify(about.name)}: ${reason}`,
       subjectDetails(about),
     );
   }
@@ -170,8 +170,8 @@ export class InvalidError extends StatusError {
 }
 
 export class RequestEntityTooLargeError extends StatusError {
-  constructor(why: string) {
-    super(413, 'RequestEntityTooLarge', `Request entity too large: ${why}`);
+  constructor(reason: string) {
+    super(413, 'RequestEntityTooLarge', `Request entity too large: ${reason}`);
   }
 }
 

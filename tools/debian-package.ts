@@ -33,10 +33,10 @@ export function machineSuite(): string | undefined {
  * apt verifies the release file's signature and the package hashes. Only the given directory is changed. Rejects with
  * the last line of apt's output.
  */
-export function unpackPackage(folder: string, { name, suite, withDependencies }: DebianPackage): Promise<void> {
+export function unpackPackage(directory: string, { name, suite, withDependencies }: DebianPackage): Promise<void> {
   const has = withDependencies ? readFileSync(machineStatus, 'utf8') : undefined;
-  return withPackages(folder, { names: [name], suite, has }, async (archives) => {
-    for (const archive of archives) await run('dpkg-deb', ['-x', archive, folder]);
+  return withPackages(directory, { names: [name], suite, has }, async (archives) => {
+    for (const archive of archives) await run('dpkg-deb', ['-x', archive, directory]);
   });
 }
 
@@ -54,11 +54,11 @@ export interface DebianPackages {
  * Passes the downloaded archives to `work`, and deletes them afterwards. Rejects with the last line of apt's output.
  */
 export async function withPackages(
-  folder: string,
+  directory: string,
   wanted: DebianPackages,
   work: (archives: readonly string[]) => Promise<void>,
 ): Promise<void> {
-  const apt = path.join(folder, 'apt');
+  const apt = path.join(directory, 'apt');
   try {
     await prepare(apt, wanted);
     await run('apt-get', ['-q', ...options(apt), 'update']);

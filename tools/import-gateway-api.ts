@@ -15,12 +15,12 @@ const credit = `/*!
  * Copyright The Kubernetes Authors, licensed under the Apache License 2.0.
  */`;
 
-const [out, folder] = process.argv.slice(2);
-if (!out || !folder) throw new Error('usage: import-gateway-api OUT FOLDER');
-const definitions = readdirSync(folder)
+const [out, directory] = process.argv.slice(2);
+if (!out || !directory) throw new Error('usage: import-gateway-api OUT FOLDER');
+const definitions = readdirSync(directory)
   .filter((name) => /^gateway\.networking\.k8s\.io_[a-z]+\.yaml$/.test(name))
   .sort()
-  .map((name): unknown => parse(readFileSync(join(folder, name), 'utf8')));
+  .map((name): unknown => parse(readFileSync(join(directory, name), 'utf8')));
 const text = JSON.stringify(definitions);
 const params = { [constants.BROTLI_PARAM_LGWIN]: 24, [constants.BROTLI_PARAM_SIZE_HINT]: text.length };
 const packed = brotliCompressSync(text, { params }).toString('base64');

@@ -15,8 +15,8 @@ export interface BuiltInClassSpec<Item> {
 }
 
 /** If the cluster already has a default class, the built-in class is created as non-default. */
-export async function createClassOnce<Item>(parts: BuiltInClassSpec<Item>, client: ResourceClient): Promise<void> {
-  const { records, record, classes, isDefault, classOf } = parts;
+export async function createClassOnce<Item>(spec: BuiltInClassSpec<Item>, client: ResourceClient): Promise<void> {
+  const { records, record, classes, isDefault, classOf } = spec;
   if (await records.getRecord(record)) return;
   await classes.fresh();
   const made = classOf(!Array.from(classes.all()).some(([, item]) => isDefault(item)));

@@ -38,10 +38,7 @@ const namedIn = <Item>(feed: NodeFeed<Item>, namedBy: NamedBy<Item>): ViewSpec<r
 });
 
 const secretsOfGateways = [namedIn(gatewayFeed, gatewaySecrets), namedIn(listenerSetFeed, gatewaySecrets)];
-const authoritiesOfGateways = [
-  namedIn(gatewayFeed, gatewayCaConfigMaps),
-  namedIn(backendPolicyFeed, policyCaConfigMaps),
-];
+const caBundlesOfGateways = [namedIn(gatewayFeed, gatewayCaConfigMaps), namedIn(backendPolicyFeed, policyCaConfigMaps)];
 
 export class IngressProxySecrets {
   constructor(private readonly views: Views) {}
@@ -55,7 +52,7 @@ export class IngressProxySecrets {
   /** Like `isNamedFor`, for a ConfigMap with CA certificates. */
   async isTrustedFor(node: string, key: ObjectKey): Promise<boolean> {
     const labelled = await this.views.of<true>(ingressProxyNodeFeed);
-    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isIn(authoritiesOfGateways, key);
+    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isIn(caBundlesOfGateways, key);
   }
 
   async #isIn(specs: readonly ViewSpec<readonly ObjectKey[]>[], key: ObjectKey): Promise<boolean> {
@@ -69,10 +66,10 @@ export class IngressProxySecrets {
   async #isNamed(key: ObjectKey): Promise<boolean> {
     if (await this.#isIn(secretsOfGateways, key)) return true;
     const view = await this.views.of(namedSecrets);
-    const isThere = () => !view.by('secret', key).next().done;
-    if (isThere()) return true;
+    const isPresent = () => !view.by('secret', key).next().done;
+    if (isPresent()) return true;
     await view.fresh(); // The node may have received the Ingress before this view did.
-    return isThere();
+    return isPresent();
   }
 }
 

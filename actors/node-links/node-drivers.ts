@@ -23,13 +23,13 @@ const driverOf = ({ name, nodeID, topologyKeys, volumesMax }: NodeDriver) => ({
 /** Idempotent. Throws ConflictError if a node label contradicts a driver's topology. */
 export async function reconcileDrivers(
   { client, name }: Pick<ActorContext, 'client' | 'name'>,
-  { drivers: told, topology }: Parameters<NodeUpProtocol['storageDrivers']>[0],
+  { drivers: reportedDrivers, topology }: Parameters<NodeUpProtocol['storageDrivers']>[0],
 ): Promise<void> {
   const node = (await client.read('nodes', name))?.object as Node | undefined;
   if (!node) return;
   const { uid } = node.metadata;
-  await client.update<Node>('nodes', name, uid, (now) => markedNode(now, told, topology));
-  const drivers = told.map(driverOf);
+  await client.update<Node>('nodes', name, uid, (now) => markedNode(now, reportedDrivers, topology));
+  const drivers = reportedDrivers.map(driverOf);
   const existing = (await client.read(CSI_NODES, name))?.object;
   if (existing) {
     await client.update<KubeObject>(CSI_NODES, name, existing.metadata.uid, (now) =>
@@ -50,8 +50,8 @@ function markedNode(node: Node, drivers: readonly NodeDriver[], topology: Record
   const { labels = {}, annotations = {}, name } = node.metadata;
   for (const [key, value] of Object.entries(topology)) {
     if (labels[key] === undefined || labels[key] === value) continue;
-    const why = `detected topology value collision: driver reported "${key}":"${value}" but existing label is "${key}":"${labels[key]}"`;
-    throw new ConflictError(aboutObject('nodes', name), why);
+    const reason = `detected topology value collision: driver reported "${key}":"${value}" but existing label is "${key}":"${labels[key]}"`;
+    throw new ConflictError(aboutObject('nodes', name), reason);
   }
   const { [NODE_IDS]: _, ...others } = annotations;
   const ids = JSON.stringify(Object.fromEntries(drivers.map((driver) => [driver.name, driver.nodeID])));

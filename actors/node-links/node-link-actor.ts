@@ -110,8 +110,8 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
-    const why = findAgentVersionSkew(format);
-    if (why !== undefined) throw new ForbiddenError(aboutObject('nodes', name), why);
+    const problem = findAgentVersionSkew(format);
+    if (problem !== undefined) throw new ForbiddenError(aboutObject('nodes', name), problem);
     this.parts.heartbeats.seen(name);
     await this.#node.register(node);
     const cache = await this.parts.pods.cache();

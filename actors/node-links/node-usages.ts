@@ -62,8 +62,8 @@ export class NodeUsages {
     }
   }
 
-  #forget(kept: CachedSample): void {
-    if (this.#last !== kept) return;
+  #forget(cached: CachedSample): void {
+    if (this.#last !== cached) return;
     this.#last = undefined;
     this.#answer = undefined;
   }

@@ -10,7 +10,7 @@ import type { HeartbeatsMessage } from '../../schemas/messages/node-link.js';
 import { Heartbeats } from './heartbeats.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
 
-const TELL_EVERY_MS = 1_000;
+const REPORT_INTERVAL_MS = 1_000;
 /** Names have at most 253 bytes, so a message stays below 256 kB. */
 const NODES_PER_MESSAGE = 1_000;
 const ECHO_MS = 2_000;
@@ -89,7 +89,7 @@ export class SharedHeartbeats extends Heartbeats {
   }
 
   #next(): void {
-    this.#timer = this.sharedClock.after(TELL_EVERY_MS, () => {
+    this.#timer = this.sharedClock.after(REPORT_INTERVAL_MS, () => {
       this.#next();
       this.#publish();
     });

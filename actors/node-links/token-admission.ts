@@ -7,8 +7,8 @@ import { keyOf } from '../../schemas/meta/object.js';
 type Asked = Parameters<NodeUpProtocol['serviceAccountToken']>[0];
 
 /** Admission plugins may change the audiences and lifetime. Throws the StatusError of a plugin that denies it. */
-export async function admitTokenRequest(client: ResourceClient, asked: Asked): Promise<Asked> {
-  const { namespace, serviceAccount: name, pod, audiences, expirationSeconds } = asked;
+export async function admitTokenRequest(client: ResourceClient, request: Asked): Promise<Asked> {
+  const { namespace, serviceAccount: name, pod, audiences, expirationSeconds } = request;
   const object = {
     apiVersion: 'authentication.k8s.io/v1',
     kind: 'TokenRequest',
@@ -24,7 +24,7 @@ export async function admitTokenRequest(client: ResourceClient, asked: Asked): P
     object,
   });
   return {
-    ...asked,
+    ...request,
     audiences: spec?.audiences ?? [],
     expirationSeconds: spec?.expirationSeconds ?? expirationSeconds,
   };

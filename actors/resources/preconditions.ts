@@ -25,12 +25,12 @@ export function checkDeletePreconditions(
   about: ErrorSubject,
 ): ConflictError | undefined {
   if (uid && uid !== current.uid) {
-    const why = `the UID in the precondition (${uid}) does not match the UID in record (${current.uid}). The object might have been deleted and then recreated`;
-    return new ConflictError(about, why);
+    const reason = `the UID in the precondition (${uid}) does not match the UID in record (${current.uid}). The object might have been deleted and then recreated`;
+    return new ConflictError(about, reason);
   }
   if (resourceVersion && resourceVersion !== current.resourceVersion) {
-    const why = `the ResourceVersion in the precondition (${resourceVersion}) does not match the ResourceVersion in record (${current.resourceVersion}). The object might have been modified`;
-    return new ConflictError(about, why);
+    const reason = `the ResourceVersion in the precondition (${resourceVersion}) does not match the ResourceVersion in record (${current.resourceVersion}). The object might have been modified`;
+    return new ConflictError(about, reason);
   }
   return undefined;
 }

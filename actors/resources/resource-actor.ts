@@ -94,8 +94,8 @@ export class ResourceActor implements ResourceBehaviour {
     if (guard.name.startsWith(closedDefinition)) return definitionTerminating(aboutOf(context));
     if (guard.name.startsWith('closed/')) {
       const namespace = context.key.slice(0, context.key.indexOf('/'));
-      const why = `unable to create new content in namespace ${namespace} because it is being terminated`;
-      return new ForbiddenError(aboutOf(context), why, [
+      const reason = `unable to create new content in namespace ${namespace} because it is being terminated`;
+      return new ForbiddenError(aboutOf(context), reason, [
         {
           reason: 'NamespaceTerminating',
           message: `namespace ${namespace} is being terminated`,

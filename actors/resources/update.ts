@@ -113,11 +113,11 @@ export function changeTo(
  */
 function checkType(patched: KubeObject, base: KubeObject, { patchType }: Patch): void {
   if (patchType === 'strategic' || (patched.kind === base.kind && patched.apiVersion === base.apiVersion)) return;
-  const why =
+  const reason =
     !patched.kind || !patched.apiVersion
       ? `Object '${patched.kind ? 'apiVersion' : 'Kind'}' is missing in '${JSON.stringify(patched)}'`
       : `converting (${typeText(patched)}) to (${typeText(base)}): unknown conversion`;
-  throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', JSON.stringify(patched), why)]);
+  throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', JSON.stringify(patched), reason)]);
 }
 
 const typeText = ({ apiVersion, kind }: KubeObject): string => `${apiVersion.split('/').at(-1)}.${kind}`;
@@ -156,11 +156,11 @@ function pruned(
   const { object, unknown, error } = custom ? custom.prune(merged) : normalizeObject(merged, schema, mode);
   const patched = object as KubeObject;
   const messages = mode === 'Ignore' ? [] : unknown.map((path) => `unknown field "${path}"`);
-  const why =
+  const reason =
     error ?? (mode === 'Strict' && messages.length > 0 ? `strict decoding error: ${messages.join(', ')}` : undefined);
-  if (why === undefined) return { object: patched, warnings: messages };
+  if (reason === undefined) return { object: patched, warnings: messages };
   const shown = JSON.stringify(patchType === 'strategic' ? patch : patched);
-  throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', shown, why)]);
+  throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', shown, reason)]);
 }
 
 function finished(

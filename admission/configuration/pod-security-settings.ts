@@ -28,8 +28,8 @@ export function parsePodSecuritySettings(document: unknown): PodSecuritySettings
     const path = `exemptions.${field}`;
     const all = reader.texts(exempt[field], path);
     for (const [i, name] of all.entries()) {
-      const why = rule(name);
-      if (why.length > 0) reader.reject(invalid(`${path}[${i}]`, name, why.join(', ')));
+      const reason = rule(name);
+      if (reason.length > 0) reader.reject(invalid(`${path}[${i}]`, name, reason.join(', ')));
       else if (all.indexOf(name) < i) reader.reject(duplicate(`${path}[${i}]`, name));
     }
     return new Set(all);

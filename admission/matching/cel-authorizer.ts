@@ -17,7 +17,7 @@ const answers = new WeakMap<WriteOptions, Map<string, AccessAnswer>>();
 
 const failed = (error: unknown): AccessAnswer => ({ allowed: false, reason: '', error: (error as Error).message });
 
-export function authorizerFor(request: AdmissionRequest, rights: AdmissionAuthorizer): Authorizer {
+export function authorizerFor(request: AdmissionRequest, authorizer: AdmissionAuthorizer): Authorizer {
   const { originator, options, definition, subresource } = request;
   const known = answers.get(options) ?? new Map<string, AccessAnswer>();
   answers.set(options, known);
@@ -27,8 +27,8 @@ export function authorizerFor(request: AdmissionRequest, rights: AdmissionAuthor
     const key = JSON.stringify(question);
     const before = known.get(key);
     if (before) return before;
-    const answer = authorize(rights, question);
-    if (answer instanceof Promise) throw new Unanswered(answer.then((late) => known.set(key, late)));
+    const answer = authorize(authorizer, question);
+    if (answer instanceof Promise) throw new Unanswered(answer.then((resolved) => known.set(key, resolved)));
     known.set(key, answer);
     return answer;
   };
@@ -36,9 +36,9 @@ export function authorizerFor(request: AdmissionRequest, rights: AdmissionAuthor
   return new Authorizer(user, ask, { group, resource, subresource, ...nameAndNamespaceOf(request) });
 }
 
-function authorize(rights: AdmissionAuthorizer, question: AccessQuestion): AccessAnswer | Promise<AccessAnswer> {
+function authorize(authorizer: AdmissionAuthorizer, question: AccessQuestion): AccessAnswer | Promise<AccessAnswer> {
   try {
-    const answer = rights.authorize(question);
+    const answer = authorizer.authorize(question);
     return answer instanceof Promise ? answer.catch(failed) : answer;
   } catch (error) {
     return failed(error);

@@ -21,10 +21,10 @@ export function findMatchingVersion(
   name?: string,
 ): KindDefinition | undefined {
   const { definition } = write;
-  const isMeant = (version: KindDefinition) =>
+  const matches = (version: KindDefinition) =>
     rules.some((rule) => matchesRule(rule, { ...write, definition: version }, name));
-  if (isMeant(definition)) return definition;
-  return matchPolicy === 'Equivalent' ? versions.find(isMeant) : undefined;
+  if (matches(definition)) return definition;
+  return matchPolicy === 'Equivalent' ? versions.find(matches) : undefined;
 }
 
 /**

@@ -14,8 +14,8 @@ export const checkTokenRequest: NodeRule = async (write) => {
   const pod = await known.find('pods', keyOf(splitKey(key).namespace, name));
   if (!pod) throw new NotFoundError({ group: '', resource: 'pods', name });
   if (pod.uid !== uid) {
-    const why = 'The object might have been deleted and then recreated';
-    return `the UID in the bound object reference (${uid}) does not match the UID in record. ${why}`;
+    const reason = 'The object might have been deleted and then recreated';
+    return `the UID in the bound object reference (${uid}) does not match the UID in record. ${reason}`;
   }
   if (pod.object['spec']?.nodeName !== node) return 'node requested token bound to a pod scheduled on a different node';
   return checkTokenAudience(object?.['spec'].audiences ?? [], pod.object as Pod, write);

@@ -14,8 +14,8 @@ export class ProcessAuthorizer implements AdmissionAuthorizer {
   constructor(private readonly otherwise: () => Promise<AdmissionAuthorizer>) {}
 
   /** Sets the authorizer to delegate to. */
-  follow(rights: AdmissionAuthorizer): void {
-    this.#granted = rights;
+  follow(authorizer: AdmissionAuthorizer): void {
+    this.#granted = authorizer;
   }
 
   authorize(question: AccessQuestion): AccessAnswer | Promise<AccessAnswer> {

@@ -17,8 +17,9 @@ export const certificateSubjectRestriction: AdmissionPlugin = {
   check({ object }) {
     const { signerName, request } = object?.['spec'] ?? {};
     if (signerName !== CLIENT_SIGNER) return;
-    const why = findSubjectProblem(request);
-    if (why !== undefined) throw new ForbiddenError({ group, resource: plural, name: nameForDenial(object) }, why);
+    const problem = findSubjectProblem(request);
+    if (problem !== undefined)
+      throw new ForbiddenError({ group, resource: plural, name: nameForDenial(object) }, problem);
   },
 };
 

@@ -17,6 +17,6 @@ export function completePod(object: KubeObject, complete: (pod: Pod) => void): K
   return object;
 }
 
-export function forbidPod(pod: Pod, why: string): never {
-  throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(pod) }, why);
+export function forbidPod(pod: Pod, reason: string): never {
+  throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(pod) }, reason);
 }

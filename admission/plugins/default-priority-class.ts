@@ -17,7 +17,7 @@ export const defaultPriorityClass = (known: ObjectLookup): AdmissionPlugin => ({
     if (!globalDefault) return;
     const other = defaultClass(await known.all<PriorityClass>(type))?.metadata.name;
     if (other === undefined || other === metadata.name) return;
-    const why = `PriorityClass ${other} is already marked as default. Only one default can exist`;
-    throw new ForbiddenError({ group, resource: plural, name: metadata.name }, why);
+    const reason = `PriorityClass ${other} is already marked as default. Only one default can exist`;
+    throw new ForbiddenError({ group, resource: plural, name: metadata.name }, reason);
   },
 });

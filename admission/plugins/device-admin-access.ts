@@ -6,7 +6,7 @@ import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 const LABEL = 'resource.kubernetes.io/admin-access';
-const WHY = `admin access to devices requires the \`${LABEL}: true\` label on the containing namespace`;
+const REASON = `admin access to devices requires the \`${LABEL}: true\` label on the containing namespace`;
 
 export const deviceAdminAccess = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DeviceAdminAccess',
@@ -20,6 +20,6 @@ export const deviceAdminAccess = (known: ObjectLookup): AdmissionPlugin => ({
     if (!path || (oldObject && adminAccessPath(oldObject, subresource))) return;
     const namespace = await known.find('namespaces', object.metadata.namespace ?? '');
     if (namespace?.labels?.[LABEL] === 'true') return;
-    throw new InvalidError({ ...definition, name: object.metadata.name }, [forbidden(path, WHY)]);
+    throw new InvalidError({ ...definition, name: object.metadata.name }, [forbidden(path, REASON)]);
   },
 });

@@ -38,9 +38,9 @@ export function limitRanger(caches: ResourceCaches): AdmissionPlugin {
     async check({ definition, object, oldObject }) {
       if (!object || oldObject?.metadata.deletionTimestamp) return;
       for (const range of await rangesOf(object)) {
-        const why = findLimitRangeViolation(definition.type, object, range);
-        if (why === undefined) continue;
-        throw new ForbiddenError({ group: '', resource: definition.plural, name: object.metadata.name }, why);
+        const problem = findLimitRangeViolation(definition.type, object, range);
+        if (problem === undefined) continue;
+        throw new ForbiddenError({ group: '', resource: definition.plural, name: object.metadata.name }, problem);
       }
     },
   };

@@ -18,10 +18,10 @@ export function checkPodSecrets({ spec }: Pod, account: ServiceAccount): string 
   for (const { secret } of spec.volumes ?? [])
     if (secret && !listed.has(secret.secretName))
       return `volume with secret.secretName="${secret.secretName}" is ${unlisted(name)}`;
-  const why =
+  const reason =
     checkContainerSecrets(spec.initContainers, 'init container', listed, name) ??
     checkContainerSecrets(spec.containers, 'container', listed, name);
-  if (why !== undefined) return why;
+  if (reason !== undefined) return reason;
   const pulling = new Set((account.imagePullSecrets ?? []).map((secret) => secret.name));
   const other = (spec.imagePullSecrets ?? []).findIndex((secret) => !pulling.has(secret.name));
   if (other < 0) return undefined;

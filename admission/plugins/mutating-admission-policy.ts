@@ -9,9 +9,9 @@ import type { MutatingPolicy } from '../policies/mutating-policy.js';
 import { withIdentityOf, withoutIdentity } from '../webhooks/new-identity.js';
 import { ReinvocationTracker } from '../webhooks/reinvocation-tracker.js';
 
-export function mutatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyDependencies): AdmissionPlugin {
+export function mutatingAdmissionPolicy(caches: ResourceCaches, deps: PolicyDependencies): AdmissionPlugin {
   const types = { policies: policyKind.type, bindings: mutatingAdmissionPolicyBinding.type };
-  const policies = new BoundPolicies<MutatingPolicy, Binding>(caches, parts.kinds, types);
+  const policies = new BoundPolicies<MutatingPolicy, Binding>(caches, deps.kinds, types);
   /** Keyed by the write's options, which are the same object in both rounds. */
   const firstRounds = new WeakMap<WriteOptions, ReinvocationTracker>();
   return {
@@ -28,7 +28,7 @@ export function mutatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyDep
       const isNew = operation === 'CREATE' && subresource === '';
       const shown = isNew ? withoutIdentity(object) : object;
       const { mutate } = await import('../policies/mutate.js');
-      const changed = await mutate({ ...request, object: shown }, all, parts, { calls, round });
+      const changed = await mutate({ ...request, object: shown }, all, deps, { calls, round });
       if (changed === shown) return undefined;
       return isNew ? withIdentityOf(object, changed) : changed;
     },

@@ -20,8 +20,8 @@ function annotateMutation(
   originator.annotate?.(`mutation.webhook.admission.k8s.io/${turn}`, JSON.stringify(value));
 }
 
-export function mutatingAdmissionWebhook(parts: WebhookRegistryDependencies, caller: WebhookCaller): AdmissionPlugin {
-  const registered = new RegisteredWebhooks(parts, mutatingWebhookConfiguration.type);
+export function mutatingAdmissionWebhook(deps: WebhookRegistryDependencies, caller: WebhookCaller): AdmissionPlugin {
+  const registered = new RegisteredWebhooks(deps, mutatingWebhookConfiguration.type);
   /** Keyed by the write's options, which are the same object in both rounds. */
   const firstRounds = new WeakMap<WriteOptions, ReinvocationTracker>();
 

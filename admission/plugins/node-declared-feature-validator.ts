@@ -29,8 +29,8 @@ export const nodeDeclaredFeatureValidator = (known: ObjectLookup): AdmissionPlug
     const { nodeName } = pod.spec;
     const needed = nodeName ? neededFeatures(pod, oldObject as Pod) : [];
     if (!nodeName || needed.length === 0) return;
-    const refuse = (why: string): never => {
-      throw new ForbiddenError({ group: '', resource: 'pods', name: pod.metadata.name }, why);
+    const refuse = (reason: string): never => {
+      throw new ForbiddenError({ group: '', resource: 'pods', name: pod.metadata.name }, reason);
     };
     const node = (await known.find('nodes', nodeName))?.object;
     if (!node) return refuse(`node ${quoted(nodeName)} not found`);

@@ -15,11 +15,11 @@ export const nodeRestriction = (known: ObjectLookup, rights: AdmissionAuthorizer
     const { originator, definition, key } = request;
     const { NODE_WRITE_RULES } = await import('../node-restriction/node-write-rules.js');
     const node = nodeOfUser(originator.username, originator.groups);
-    const why = node
+    const reason = node
       ? await NODE_WRITE_RULES[definition.type]?.({ request, node, known, rights })
       : `could not determine node from user "${originator.username}"`;
-    if (why === undefined) return undefined;
+    if (reason === undefined) return undefined;
     const { group, plural: resource } = definition;
-    throw new ForbiddenError({ group, resource, name: splitKey(key).name }, why);
+    throw new ForbiddenError({ group, resource, name: splitKey(key).name }, reason);
   },
 });

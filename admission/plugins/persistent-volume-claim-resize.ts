@@ -7,7 +7,7 @@ import { compareQuantities } from '../../schemas/meta/quantity.js';
 import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
-const WHY =
+const REASON =
   'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize';
 
 const sizeOf = ({ spec }: KubeObject): string => spec?.resources?.requests?.storage ?? '0';
@@ -22,6 +22,6 @@ export const persistentVolumeClaimResize = (known: ObjectLookup): AdmissionPlugi
     if (compareQuantities(sizeOf(object), sizeOf(oldObject)) <= 0) return;
     const name = storageClassOf(oldObject);
     if (name && (await known.find(storageClass.type, name))?.object['allowVolumeExpansion']) return;
-    throw new ForbiddenError({ group: '', resource: definition.plural, name: object.metadata.name }, WHY);
+    throw new ForbiddenError({ group: '', resource: definition.plural, name: object.metadata.name }, REASON);
   },
 });

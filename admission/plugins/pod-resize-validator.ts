@@ -19,16 +19,16 @@ export const podResizeValidator = (known: ObjectLookup): AdmissionPlugin => ({
   async check({ object, oldObject }) {
     const { spec, metadata } = object as Pod;
     if (!spec.nodeName || deepEqual(spec, oldObject?.['spec'])) return;
-    const refuse = (why: string, reason?: string): never => {
+    const refuse = (problem: string, reason?: string): never => {
       const causes = reason === undefined ? undefined : [{ reason, message: '' }];
-      throw new ForbiddenError({ group: '', resource: 'pods', name: metadata.name }, why, causes);
+      throw new ForbiddenError({ group: '', resource: 'pods', name: metadata.name }, problem, causes);
     };
     const node = (await known.find('nodes', spec.nodeName))?.object;
     if (!node) return refuse(`node ${quoted(spec.nodeName)} not found`);
     const os = node.metadata.labels?.[OS] ?? 'linux';
     if (os !== 'linux') {
-      const why = `pod resize is only supported on linux nodes, node ${quoted(spec.nodeName)} is ${quoted(os)}`;
-      refuse(why, 'UnsupportedPlatform');
+      const reason = `pod resize is only supported on linux nodes, node ${quoted(spec.nodeName)} is ${quoted(os)}`;
+      refuse(reason, 'UnsupportedPlatform');
     }
     const missing = missingAt(node, spec);
     if (missing.length > 0)

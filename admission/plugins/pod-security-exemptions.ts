@@ -30,8 +30,10 @@ export class PodSecurityExemptions {
   /** Returns a warning if an exempt namespace has policy labels, which have no effect. */
   warningsFor({ metadata: { name, labels = {} } }: KubeObject, policy: Policy): readonly string[] {
     if (!isAnyStrict(policy)) return [];
-    const said = MODES.filter((mode) => `${PREFIX}${mode}` in labels || `${PREFIX}${mode}-version` in labels);
-    const shown = said.filter((mode) => !isPrivileged(policy[mode])).map((mode) => `${mode}=${textOf(policy[mode])}`);
+    const labeledModes = MODES.filter((mode) => `${PREFIX}${mode}` in labels || `${PREFIX}${mode}-version` in labels);
+    const shown = labeledModes
+      .filter((mode) => !isPrivileged(policy[mode]))
+      .map((mode) => `${mode}=${textOf(policy[mode])}`);
     if (shown.length === 0) return [];
     return [
       `namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${shown.join(', ')}) will be ignored`,

@@ -99,8 +99,8 @@ async function enforceLevel({ object }: AdmissionRequest, enforced: LevelVersion
   const { violationsOf, detailsOf } = await standards();
   const violations = violationsOf(object!, enforced);
   if (violations.length === 0) return;
-  const why = `violates PodSecurity "${textOf(enforced)}": ${detailsOf(violations)}`;
-  throw new ForbiddenError({ group: '', resource: 'pods', name: object!.metadata.name }, why);
+  const reason = `violates PodSecurity "${textOf(enforced)}": ${detailsOf(violations)}`;
+  throw new ForbiddenError({ group: '', resource: 'pods', name: object!.metadata.name }, reason);
 }
 
 /** Adds violations to the audit event, if auditing is enabled. */
@@ -109,8 +109,8 @@ async function auditViolations({ originator }: AdmissionRequest, pod: object | u
   const { violationsOf, detailsOf } = await standards();
   const violations = violationsOf(pod, audited);
   if (violations.length === 0) return;
-  const why = `would violate PodSecurity "${textOf(audited)}": ${detailsOf(violations)}`;
-  originator.annotate(`${PREFIX}audit-violations`, why);
+  const reason = `would violate PodSecurity "${textOf(audited)}": ${detailsOf(violations)}`;
+  originator.annotate(`${PREFIX}audit-violations`, reason);
 }
 
 /** Skipped for originators that receive no warnings, such as controllers. */

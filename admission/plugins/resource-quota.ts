@@ -49,7 +49,7 @@ export function resourceQuotaPlugin(
   asks: ObjectAsks,
   limited: readonly LimitedResource[] = [],
 ): AdmissionPlugin {
-  const parts = { known: new ObjectLookup(caches), accounts: new QuotaAccounts(asks), limited };
+  const deps = { known: new ObjectLookup(caches), accounts: new QuotaAccounts(asks), limited };
   const presence = watchPresence(caches, resourceQuota.type);
   return {
     name: 'ResourceQuota',
@@ -57,7 +57,7 @@ export function resourceQuotaPlugin(
     onChange: (listener) => presence.onChange(listener),
     letsPass: ({ definition, object }) =>
       !mayNeedQuota(limited, definition.type) && hasNone(caches, resourceQuota.type, object?.metadata.namespace),
-    reserve: (request) => new QuotaHold(request, parts),
+    reserve: (request) => new QuotaHold(request, deps),
   };
 }
 
@@ -79,8 +79,8 @@ class QuotaHold implements Hold {
     for (const [quota, amounts] of taken) {
       if (Object.keys(amounts).length === 0) continue;
       const charge = { id: this.#id, type: definition.type, amounts };
-      const why = dryRun ? findQuotaViolation(quota, charge) : await this.#charge(keyOfObject(quota), charge);
-      if (why !== undefined) this.#deny(why);
+      const reason = dryRun ? findQuotaViolation(quota, charge) : await this.#charge(keyOfObject(quota), charge);
+      if (reason !== undefined) this.#deny(reason);
     }
   }
 
@@ -99,9 +99,9 @@ class QuotaHold implements Hold {
   async #charge(key: ObjectKey, charge: Charge): Promise<string | undefined> {
     this.#charged.push(key); // Recorded first, because the charge may succeed without a reply.
     try {
-      const why = await this.parts.accounts.charge(key, charge);
-      if (why !== undefined) this.#charged.pop();
-      return why;
+      const reason = await this.parts.accounts.charge(key, charge);
+      if (reason !== undefined) this.#charged.pop();
+      return reason;
     } catch (error) {
       if (!(error instanceof StatusError) || error.code !== 404) throw error;
       this.#charged.pop(); // The quota has been deleted.
@@ -115,16 +115,16 @@ class QuotaHold implements Hold {
     const { type } = definition;
     if (!mayNeedQuota(limited, type)) return;
     const before = oldObject && usageOf(type, oldObject);
-    const why = findUncoveredUsage(limited, quotas, { type, now: usageOf(type, object), before });
-    if (why !== undefined) this.#deny(why);
+    const problem = findUncoveredUsage(limited, quotas, { type, now: usageOf(type, object), before });
+    if (problem !== undefined) this.#deny(problem);
   }
 
   #takenFrom(quota: ResourceQuota, object: KubeObject): Amounts {
     const { definition, oldObject } = this.request;
     const usage = usageOf(definition.type, object);
     if (definition.type === 'pods' && matchesQuotaScopes(quota, usage)) {
-      const why = findMissingResources(object as Pod, Object.keys(enforcedLimitsOf(quota) ?? {}));
-      if (why !== undefined) this.#deny(`failed quota: ${quota.metadata.name}: ${why}`);
+      const problem = findMissingResources(object as Pod, Object.keys(enforcedLimitsOf(quota) ?? {}));
+      if (problem !== undefined) this.#deny(`failed quota: ${quota.metadata.name}: ${problem}`);
     }
     return additionalUsage(quota, definition.type, usage, oldObject && usageOf(definition.type, oldObject));
   }
@@ -142,9 +142,9 @@ class QuotaHold implements Hold {
     return hasDeadline(object) !== hasDeadline(oldObject);
   }
 
-  #deny(why: string): never {
+  #deny(reason: string): never {
     const { definition, object } = this.request;
     const { group, plural } = definition;
-    throw new ForbiddenError({ group, resource: plural, name: nameForDenial(object) }, why);
+    throw new ForbiddenError({ group, resource: plural, name: nameForDenial(object) }, reason);
   }
 }

@@ -68,8 +68,8 @@ function accountOf(pod: KubeObject, known: ObjectLookup, clock: Clock): ReturnTy
 export function applyServiceAccount(pod: Pod, account: ServiceAccount | undefined, suffix: string): void {
   const { spec, metadata } = pod;
   if (isMirror(pod)) {
-    const why = findMirrorPodProblem(pod);
-    if (why !== undefined) forbidPod(pod, `a mirror pod may not ${why}`);
+    const problem = findMirrorPodProblem(pod);
+    if (problem !== undefined) forbidPod(pod, `a mirror pod may not ${problem}`);
     return;
   }
   spec.serviceAccountName ||= spec.serviceAccount || DEFAULT_SERVICE_ACCOUNT;
@@ -80,8 +80,8 @@ export function applyServiceAccount(pod: Pod, account: ServiceAccount | undefine
   if (mounts) mountToken(spec, suffix);
   const secrets = account.imagePullSecrets;
   if (!spec.imagePullSecrets?.length && secrets?.length) spec.imagePullSecrets = [...secrets];
-  const why = enforcesMountableSecrets(account) ? checkPodSecrets(pod, account) : undefined;
-  if (why !== undefined) forbidPod(pod, why);
+  const reason = enforcesMountableSecrets(account) ? checkPodSecrets(pod, account) : undefined;
+  if (reason !== undefined) forbidPod(pod, reason);
 }
 
 const missingAccountMessage = (namespace: string, name: string) =>
@@ -102,8 +102,8 @@ function checkDebugging(pod: Pod, account: ServiceAccount | undefined): void {
   const { serviceAccountName: name } = pod.spec;
   if (!name) forbidPod(pod, `no service account specified for pod ${pod.metadata.namespace}/${pod.metadata.name}`);
   if (!account) forbidPod(pod, missingAccountMessage(`${pod.metadata.namespace}`, name));
-  const why = enforcesMountableSecrets(account) ? checkEphemeralContainerSecrets(pod, account) : undefined;
-  if (why !== undefined) forbidPod(pod, why);
+  const reason = enforcesMountableSecrets(account) ? checkEphemeralContainerSecrets(pod, account) : undefined;
+  if (reason !== undefined) forbidPod(pod, reason);
 }
 
 function mountToken(spec: Partial<PodSpec>, suffix: string): void {

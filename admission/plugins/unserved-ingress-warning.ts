@@ -22,8 +22,8 @@ export const unservedIngressWarning = (known: ObjectLookup): AdmissionPlugin => 
       const { describeAnnotationProblem, ingressSettings } = await import(
         '../../networking/ingress/annotations/ingress-settings.js'
       );
-      for (const flaw of ingressSettings(item).flaws)
-        warnings.push(`${describeAnnotationProblem(flaw)} (docs/guides/ingress-nginx.md)`);
+      for (const problem of ingressSettings(item).flaws)
+        warnings.push(`${describeAnnotationProblem(problem)} (docs/guides/ingress-nginx.md)`);
     } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {
       warnings.push(
         item.className

@@ -8,9 +8,9 @@ import type { PolicyDependencies } from '../policies/invocations.js';
 import type { ValidatingBinding } from '../policies/validate.js';
 import type { ValidatingPolicy } from '../policies/validating-policy.js';
 
-export function validatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyDependencies): AdmissionPlugin {
+export function validatingAdmissionPolicy(caches: ResourceCaches, deps: PolicyDependencies): AdmissionPlugin {
   const types = { policies: policyKind.type, bindings: validatingAdmissionPolicyBinding.type };
-  const policies = new BoundPolicies<ValidatingPolicy, ValidatingBinding>(caches, parts.kinds, types);
+  const policies = new BoundPolicies<ValidatingPolicy, ValidatingBinding>(caches, deps.kinds, types);
   return {
     name: 'ValidatingAdmissionPolicy',
     isForeign: true,
@@ -20,7 +20,7 @@ export function validatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyD
       const all = await policies.all();
       if (all.length === 0) return;
       const { validate } = await import('../policies/validate.js');
-      await validate(request, all, parts);
+      await validate(request, all, deps);
     },
   };
 }

@@ -8,8 +8,8 @@ import type { Invocation } from '../webhooks/admission-webhook.js';
 import { RegisteredWebhooks, type WebhookRegistryDependencies } from '../webhooks/registered-webhooks.js';
 import type { WebhookCaller } from '../webhooks/webhook-caller.js';
 
-export function validatingAdmissionWebhook(parts: WebhookRegistryDependencies, caller: WebhookCaller): AdmissionPlugin {
-  const registered = new RegisteredWebhooks(parts, validatingWebhookConfiguration.type);
+export function validatingAdmissionWebhook(deps: WebhookRegistryDependencies, caller: WebhookCaller): AdmissionPlugin {
+  const registered = new RegisteredWebhooks(deps, validatingWebhookConfiguration.type);
   return {
     name: 'ValidatingAdmissionWebhook',
     isForeign: true,
@@ -19,13 +19,13 @@ export function validatingAdmissionWebhook(parts: WebhookRegistryDependencies, c
       const selected: Invocation[] = [];
       for (const invocation of await registered.ruling(request))
         if (await registered.selects(invocation, request)) selected.push(invocation);
-      const refusals: unknown[] = [];
+      const rejections: unknown[] = [];
       const judge = (invocation: Invocation, index: number) =>
         caller
           .patchBy(invocation, request, false, `round_0_index_${index}`)
-          .catch((error: unknown) => void refusals.push(error));
+          .catch((error: unknown) => void rejections.push(error));
       await Promise.all(selected.map(judge));
-      if (refusals.length > 0) throw refusals[0];
+      if (rejections.length > 0) throw rejections[0];
     },
   };
 }

@@ -10,7 +10,7 @@ import type { AdmissionPlugin, Hold } from '../../runtime/writes/admission-plugi
 import type { PluginDryRun } from '../plugin-dry-run.js';
 
 /** Wraps a plugin so that it has no effect while enforcement is off. */
-export function whenEnforced(known: ObjectLookup, plugIn: AdmissionPlugin, rehearsal?: PluginDryRun): AdmissionPlugin {
+export function whenEnforced(known: ObjectLookup, plugin: AdmissionPlugin, rehearsal?: PluginDryRun): AdmissionPlugin {
   const ifOn = <R>(act: () => R | Promise<R>, otherwise?: () => void): R | undefined | Promise<R | undefined> =>
     andThen(known.find('namespaces', ENFORCED.namespace), (found) => {
       if (isEnforced(found?.object)) return act();
@@ -18,31 +18,31 @@ export function whenEnforced(known: ObjectLookup, plugIn: AdmissionPlugin, rehea
       return undefined;
     });
   return {
-    ...plugIn,
-    ...(plugIn.change
+    ...plugin,
+    ...(plugin.change
       ? {
           change: (request, round) =>
             ifOn(
-              () => plugIn.change!(request, round),
-              () => rehearsal?.change(plugIn, request, round),
+              () => plugin.change!(request, round),
+              () => rehearsal?.change(plugin, request, round),
             ),
         }
       : {}),
-    ...(plugIn.check
+    ...(plugin.check
       ? {
           check: (request) =>
             ifOn(
-              () => plugIn.check!(request),
-              () => rehearsal?.check(plugIn, request),
+              () => plugin.check!(request),
+              () => rehearsal?.check(plugin, request),
             ),
         }
       : {}),
-    ...(plugIn.reserve
+    ...(plugin.reserve
       ? {
           reserve: (request, cluster) =>
             heldIfOn(
-              (act) => ifOn(act, () => rehearsal?.reserve(plugIn, request, cluster)),
-              () => plugIn.reserve!(request, cluster),
+              (act) => ifOn(act, () => rehearsal?.reserve(plugin, request, cluster)),
+              () => plugin.reserve!(request, cluster),
             ),
         }
       : {}),

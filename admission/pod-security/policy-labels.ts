@@ -57,8 +57,8 @@ export function policyOf(
 ): { readonly policy: Policy; readonly errors: readonly FieldError[] } {
   const errors: FieldError[] = [];
   if (!labels) return { policy: defaults, errors };
-  const reject = (mode: string, why: string) =>
-    void errors.push(invalid(`metadata.labels[${PREFIX}${mode}]`, labels[PREFIX + mode], why));
+  const reject = (mode: string, reason: string) =>
+    void errors.push(invalid(`metadata.labels[${PREFIX}${mode}]`, labels[PREFIX + mode], reason));
   const readMode = (mode: Mode): LevelVersion => {
     const [level, version] = [labels[PREFIX + mode], labels[`${PREFIX}${mode}-version`]];
     if (level !== undefined && !levelOf(level)) reject(mode, `must be one of ${LEVELS.join(', ')}`);

@@ -36,7 +36,7 @@ export interface PolicyDependencies extends CelVariableDependencies {
 export async function invocationsOf<P extends Policy, B extends Binding>(
   request: AdmissionRequest,
   all: readonly BoundPolicy<P, B>[],
-  parts: PolicyDependencies,
+  deps: PolicyDependencies,
 ): Promise<{
   readonly invocations: readonly Invocation<P, B>[];
   readonly mistakes: readonly Misconfiguration<P, B>[];
@@ -56,15 +56,15 @@ export async function invocationsOf<P extends Policy, B extends Binding>(
   const { namespace } = nameAndNamespaceOf(request);
   for (const { policy, bindings } of all) {
     const { matchConstraints, paramKind } = policy.spec;
-    const version = await matchedVersion(request, matchConstraints, parts);
+    const version = await matchedVersion(request, matchConstraints, deps);
     if (!version) continue;
     await attempt(policy, undefined, async () => {
-      const definition = paramKind && paramDefinition(paramKind, parts.kinds);
+      const definition = paramKind && paramDefinition(paramKind, deps.kinds);
       for (const binding of bindings) {
         const { matchResources, paramRef } = binding.spec;
-        if (!(await matchedVersion(request, matchResources, parts))) continue;
+        if (!(await matchedVersion(request, matchResources, deps))) continue;
         await attempt(policy, binding, async () => {
-          const objects = await parametersOf(definition, paramRef, namespace, parts.known);
+          const objects = await parametersOf(definition, paramRef, namespace, deps.known);
           invocations.push(...objects.map((params) => ({ policy, binding, version, params })));
         });
       }

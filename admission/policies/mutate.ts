@@ -28,10 +28,10 @@ interface Failure {
 export async function mutate(
   request: AdmissionRequest & { readonly object: KubeObject },
   all: readonly BoundPolicy<MutatingPolicy, Binding>[],
-  parts: PolicyDependencies,
+  deps: PolicyDependencies,
   { calls, round }: { readonly calls: ReinvocationTracker; readonly round: 1 | 2 },
 ): Promise<KubeObject> {
-  const { invocations, mistakes } = await invocationsOf(request, all, parts);
+  const { invocations, mistakes } = await invocationsOf(request, all, deps);
   const failures: Failure[] = [...mistakes];
   let { object } = request;
   if (round === 2) calls.begin(object);
@@ -39,7 +39,7 @@ export async function mutate(
     const { policy, binding } = invocation;
     const id = idOf(invocation);
     if (round === 2 && !calls.isDue(id)) continue;
-    const next = await applyInvocation({ ...request, object }, invocation, parts, (message) => {
+    const next = await applyInvocation({ ...request, object }, invocation, deps, (message) => {
       if (policy.spec.failurePolicy !== 'Ignore') failures.push({ policy, binding, message, reason: 'Invalid' });
     });
     if (!next) continue;
@@ -59,11 +59,11 @@ const idOf = ({ policy, binding, params }: Invocation<MutatingPolicy, Binding>):
 async function applyInvocation(
   request: AdmissionRequest & { readonly object: KubeObject },
   { policy, version, params }: Invocation<MutatingPolicy, Binding>,
-  parts: PolicyDependencies,
+  deps: PolicyDependencies,
   onFailure: (message: string) => void,
 ): Promise<KubeObject | undefined> {
   const { subresource, object } = request;
-  const facts = { ...(await buildCelVariables(request, version, parts)), params };
+  const facts = { ...(await buildCelVariables(request, version, deps)), params };
   try {
     if (!(await evaluateWithAuthorizer(() => matchesConditions(policy, facts)))) return undefined;
   } catch (error) {

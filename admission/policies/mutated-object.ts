@@ -19,8 +19,9 @@ export class MutationError extends Error {}
 export function applyConfiguration(object: KubeObject, value: Value, schema: ValueSchema): KubeObject {
   checkNames(value, 'Object');
   const parts = { ...(jsonOf(value) as object), apiVersion: object.apiVersion, kind: object.kind };
-  const why = findSchemaViolation(parts, schema);
-  if (why) throw new MutationError(`error applying patch: failed to convert patch object to typed object: ${why}`);
+  const problem = findSchemaViolation(parts, schema);
+  if (problem)
+    throw new MutationError(`error applying patch: failed to convert patch object to typed object: ${problem}`);
   const atomic = [...atomicsIn(parts, schema, '')].join(', ');
   if (!atomic) return merged(object, parts, schema);
   const what = 'may not mutate atomic arrays, maps or structs';
@@ -53,8 +54,8 @@ function checkNames(value: Value, path: string): void {
   if (!(value instanceof MapValue)) return;
   const isMade = value instanceof LiteralObject;
   if (isMade && value.typeName !== path) {
-    const why = `unexpected type name "${value.typeName}", expected "${path}", which matches field name path from root Object type`;
-    throw new MutationError(`type mismatch: ${why}`);
+    const reason = `unexpected type name "${value.typeName}", expected "${path}", which matches field name path from root Object type`;
+    throw new MutationError(`type mismatch: ${reason}`);
   }
   for (const key of value.keys())
     checkNames(value.find(key) ?? null, isMade && typeof key === 'string' ? `${path}.${key}` : path);

@@ -28,10 +28,10 @@ export async function parametersOf(
   known: ObjectLookup,
 ): Promise<readonly (KubeObject | undefined)[]> {
   if (!definition || !ref) return [undefined];
-  const place = paramNamespace(definition, ref, namespace);
+  const targetNamespace = paramNamespace(definition, ref, namespace);
   const found = ref.name
-    ? await named(definition, ref.name, place, known)
-    : await selected(definition, ref, place, known);
+    ? await named(definition, ref.name, targetNamespace, known)
+    : await selected(definition, ref, targetNamespace, known);
   if (found.length === 0 && ref.parameterNotFoundAction === 'Deny') {
     throw new ConfigurationError('no params found for policy binding with `Deny` parameterNotFoundAction');
   }
@@ -48,8 +48,8 @@ function paramNamespace(
     if (!ref.namespace) return undefined;
     throw new ConfigurationError('paramRef.namespace must not be provided for a cluster-scoped `paramKind`');
   }
-  const place = ref.namespace || namespace;
-  if (place) return place;
+  const targetNamespace = ref.namespace || namespace;
+  if (targetNamespace) return targetNamespace;
   throw new ConfigurationError(
     'cannot use namespaced paramRef in policy binding that matches cluster-scoped resources',
   );

@@ -21,22 +21,23 @@ const CODES: Readonly<Record<string, number>> = { Forbidden: 403, Invalid: 422, 
 export async function validate(
   request: AdmissionRequest,
   all: readonly BoundPolicy<ValidatingPolicy, ValidatingBinding>[],
-  parts: PolicyDependencies,
+  deps: PolicyDependencies,
 ): Promise<void> {
-  const { invocations, mistakes } = await invocationsOf(request, all, parts);
-  const refusals = mistakes.map(({ policy, binding, message }) => denial(request, policy, binding, { message }));
+  const { invocations, mistakes } = await invocationsOf(request, all, deps);
+  const rejections = mistakes.map(({ policy, binding, message }) => denial(request, policy, binding, { message }));
   for (const { policy, binding, version, params } of invocations) {
-    const facts = { ...(await buildCelVariables(request, version, parts)), params };
+    const facts = { ...(await buildCelVariables(request, version, deps)), params };
     const actions: readonly string[] = binding.spec.validationActions ?? [];
     const { annotate } = request.originator;
-    const tell = annotate && ((key: string, value: string) => annotate(`${policy.metadata.name}/${key}`, value));
-    for (const violation of await violationsOf(policy, facts, parts.turn, tell)) {
+    const addAnnotation =
+      annotate && ((key: string, value: string) => annotate(`${policy.metadata.name}/${key}`, value));
+    for (const violation of await violationsOf(policy, facts, deps.turn, addAnnotation)) {
       if (actions.includes('Audit')) annotate?.(FAILURE, failureText(policy, binding, violation));
-      if (actions.includes('Deny')) refusals.push(denial(request, policy, binding, violation));
+      if (actions.includes('Deny')) rejections.push(denial(request, policy, binding, violation));
       if (actions.includes('Warn')) request.warnings.push(warning(policy, binding, violation));
     }
   }
-  if (refusals[0]) throw refusals[0];
+  if (rejections[0]) throw rejections[0];
 }
 
 /** The audit annotation. As in Kubernetes, only the first failure is recorded. */
@@ -61,10 +62,10 @@ function denial(
   { reason = 'Invalid', message }: Violation,
 ): StatusError {
   const through = binding ? ` with binding '${binding.metadata.name}'` : '';
-  const why = `ValidatingAdmissionPolicy '${policy.metadata.name}'${through} denied request: ${message}`;
+  const problem = `ValidatingAdmissionPolicy '${policy.metadata.name}'${through} denied request: ${message}`;
   const { group, plural: resource } = request.definition;
   const name = nameAndNamespaceOf(request).name || request.object?.metadata?.generateName || 'Unknown';
-  const forbidden = new ForbiddenError({ group, resource, name }, why);
-  const causes = [{ message: why }];
+  const forbidden = new ForbiddenError({ group, resource, name }, problem);
+  const causes = [{ message: problem }];
   return new StatusError(CODES[reason] ?? 422, reason, forbidden.message, { ...forbidden.details, causes });
 }

@@ -78,8 +78,8 @@ class Allocator {
     } catch (error) {
       if (!(error instanceof AllocationError)) throw error;
       if (!wanted) {
-        const why = `failed to allocate a serviceIP for Service ${JSON.stringify(name)}: ${error.message}`;
-        throw new InternalError(why);
+        const reason = `failed to allocate a serviceIP for Service ${JSON.stringify(name)}: ${error.message}`;
+        throw new InternalError(reason);
       }
       this.#reject([invalid('spec.clusterIPs', spec.clusterIPs, `failed to allocate IP ${wanted}: ${error.message}`)]);
       throw error;

@@ -79,7 +79,7 @@ export class Reservations {
 }
 
 /** Kept short, because the write's outcome is already known and its reply waits for the release. */
-const GIVE_BACK_MS = 5_000;
+const RELEASE_MS = 5_000;
 
 /**
  * The UID precondition protects other Services' reservations. A controller cleans up any that cannot be released now.
@@ -88,7 +88,7 @@ const GIVE_BACK_MS = 5_000;
 export async function releaseReservations(client: ResourceClient, reservations: readonly Reservation[]): Promise<void> {
   await Promise.allSettled(
     reservations.map(({ type, name, uid }) =>
-      client.delete(type, name, { preconditions: { uid } }, { budgetMs: GIVE_BACK_MS }),
+      client.delete(type, name, { preconditions: { uid } }, { budgetMs: RELEASE_MS }),
     ),
   );
 }

@@ -23,8 +23,8 @@ export async function callMutatingWebhook(
   if (patch === undefined || (Array.isArray(patch) && patch.length === 0)) return undefined;
   if (!shown.object) {
     const name = JSON.stringify(webhook.name);
-    const why = 'attempted to modify the object, which is not supported for this operation';
-    throw new InternalError(`admission webhook ${name} ${why}`);
+    const reason = 'attempted to modify the object, which is not supported for this operation';
+    throw new InternalError(`admission webhook ${name} ${reason}`);
   }
   annotatePatch(invocation, request, turn, patch);
   const patched = withValidManagers(
@@ -42,12 +42,12 @@ const BROKEN_MANAGERS =
 function withValidManagers(patched: KubeObject, before: KubeObject, { warnings }: AdmissionRequest): KubeObject {
   const { managedFields, ...metadata } = patched.metadata;
   const former = before.metadata['managedFields'];
-  const flaw =
+  const problem =
     Array.isArray(managedFields) && !deepEqual(managedFields, former)
       ? findManagedFieldsError(managedFields)
       : undefined;
-  if (flaw === undefined) return patched;
-  warnings.push(`${BROKEN_MANAGERS}: ${flaw}`);
+  if (problem === undefined) return patched;
+  warnings.push(`${BROKEN_MANAGERS}: ${problem}`);
   return { ...patched, metadata: former === undefined ? metadata : { ...metadata, managedFields: former } };
 }
 

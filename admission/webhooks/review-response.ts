@@ -22,25 +22,25 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const BASE64 = /^[A-Za-z0-9+/\r\n]*={0,2}[\r\n]*$/;
 
-/** `asked` describes the review that was sent. Throws an Error with Kubernetes' message. */
+/** `request` describes the review that was sent. Throws an Error with Kubernetes' message. */
 export function parseReviewResponse(
   answer: unknown,
-  asked: { readonly uid: string; readonly apiVersion: string; readonly mayChange: boolean },
+  request: { readonly uid: string; readonly apiVersion: string; readonly mayChange: boolean },
 ): ReviewResponse {
   const review = fieldsOf(answer, 'AdmissionReview');
-  const isStrict = asked.apiVersion.endsWith('/v1');
+  const isStrict = request.apiVersion.endsWith('/v1');
   if (review['response'] === undefined || review['response'] === null)
     throw new Error('received invalid webhook response: webhook response was absent');
   const response = fieldsOf(review['response'], 'AdmissionResponse');
-  if (isStrict) checkIdentity(review, response, asked);
+  if (isStrict) checkIdentity(review, response, request);
   const patch = textIn(response, 'patch');
   const patchType = response['patchType'] ?? undefined;
-  if (isStrict) checkPatchType(patch, patchType, asked.mayChange);
+  if (isStrict) checkPatchType(patch, patchType, request.mayChange);
   const status = fieldsOf(response['status'] ?? {}, 'Status');
   const { code, details } = status;
   return {
     isAllowed: response['allowed'] === true,
-    patch: asked.mayChange && patch ? decodedPatch(patch) : undefined,
+    patch: request.mayChange && patch ? decodedPatch(patch) : undefined,
     result: {
       code: typeof code === 'number' && code >= 400 && code <= 999 ? Math.floor(code) : 400,
       reason: textIn(status, 'reason'),
@@ -52,20 +52,20 @@ export function parseReviewResponse(
   };
 }
 
-function checkIdentity(review: Fields, response: Fields, asked: { uid: string; apiVersion: string }): void {
+function checkIdentity(review: Fields, response: Fields, request: { uid: string; apiVersion: string }): void {
   const uid = textIn(response, 'uid');
-  const invalid = (why: string) => new Error(`received invalid webhook response: ${why}`);
-  if (uid !== asked.uid)
-    throw invalid(`expected response.uid=${JSON.stringify(asked.uid)}, got ${JSON.stringify(uid)}`);
+  const invalid = (reason: string) => new Error(`received invalid webhook response: ${reason}`);
+  if (uid !== request.uid)
+    throw invalid(`expected response.uid=${JSON.stringify(request.uid)}, got ${JSON.stringify(uid)}`);
   const [apiVersion, kind] = [textIn(review, 'apiVersion') || '/', textIn(review, 'kind')];
-  if (apiVersion !== asked.apiVersion || kind !== 'AdmissionReview') {
-    const expected = `${asked.apiVersion}, Kind=AdmissionReview`;
+  if (apiVersion !== request.apiVersion || kind !== 'AdmissionReview') {
+    const expected = `${request.apiVersion}, Kind=AdmissionReview`;
     throw invalid(`expected webhook response of ${expected}, got ${apiVersion}, Kind=${kind}`);
   }
 }
 
 function checkPatchType(patch: string, patchType: unknown, mayChange: boolean): void {
-  const invalid = (why: string) => new Error(`received invalid webhook response: ${why}`);
+  const invalid = (reason: string) => new Error(`received invalid webhook response: ${reason}`);
   if (!mayChange) {
     if (patch) throw invalid('validating webhook may not return response.patch');
     if (patchType !== undefined) throw invalid('validating webhook may not return response.patchType');

@@ -86,10 +86,10 @@ export class WebhookCaller {
     const uid = this.parts.random.uuid();
     const review = reviewOf(request, version, uid, reviewVersion);
     const timeoutMs = Math.min(this.#leftMs(request), (timeoutSeconds ?? limits.timeoutSeconds) * 1_000);
-    const told = await this.#post(clientConfig, review, timeoutMs).catch((error: Error) => {
+    const response = await this.#post(clientConfig, review, timeoutMs).catch((error: Error) => {
       throw new Error(`failed to call webhook: ${error.message}`);
     });
-    return parseReviewResponse(told, { uid, apiVersion: review.apiVersion, mayChange });
+    return parseReviewResponse(response, { uid, apiVersion: review.apiVersion, mayChange });
   }
 
   async #post(config: AdmissionWebhook['clientConfig'], review: unknown, timeoutMs: number): Promise<unknown> {
@@ -101,7 +101,7 @@ export class WebhookCaller {
 const timeoutError = () => new TimeoutError('Timeout: request did not complete within requested timeout');
 
 function denial(name: string, { code, reason, message, details }: ReviewResponse['result']): StatusError {
-  const why = message || reason;
+  const problem = message || reason;
   const by = `admission webhook ${JSON.stringify(name)} denied the request`;
-  return new StatusError(code, reason, why ? `${by}: ${why}` : `${by} without explanation`, details);
+  return new StatusError(code, reason, problem ? `${by}: ${problem}` : `${by} without explanation`, details);
 }

@@ -25,9 +25,9 @@ function conditionsOf(webhook: AdmissionWebhook): MatchConditions {
 export async function matchesWebhookConditions(
   { webhook, version }: Invocation,
   request: AdmissionRequest,
-  parts: CelVariableDependencies,
+  deps: CelVariableDependencies,
 ): Promise<boolean> {
-  const facts = await buildCelVariables(request, version, parts);
+  const facts = await buildCelVariables(request, version, deps);
   try {
     return await evaluateWithAuthorizer(() => areConditionsMet(conditionsOf(webhook), facts));
   } catch (error) {

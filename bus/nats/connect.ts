@@ -159,13 +159,13 @@ function toUnusableError(error: Error, where: string): BusUnusableError {
 
 async function checkServerLimits(nats: NatsConnection, where: string): Promise<NatsConnection> {
   const { max_payload: payloadBytesMax = 0, headers } = nats.info ?? {};
-  const why =
+  const reason =
     payloadBytesMax < natsLimits.payloadBytesMin
       ? `limits messages to ${payloadBytesMax} bytes: increase max_payload to at least ${natsLimits.payloadBytesMin} (the default is 1MB)`
       : headers
         ? undefined
         : 'does not support headers and no-responder replies: use version 2.2 or newer';
-  if (!why) return nats;
+  if (!reason) return nats;
   await nats.close();
-  throw new BusUnusableError(`NATS at ${where} ${why}`, false);
+  throw new BusUnusableError(`NATS at ${where} ${reason}`, false);
 }

@@ -68,8 +68,8 @@ export class Requester {
   }
 
   ask(subject: string, ask: Ask, { waitMs = ask.budgetMs }: AskOptions = {}): Promise<unknown> {
-    const why = this.#unavailableReason();
-    if (why) return Promise.reject(new NoResponderError(why));
+    const reason = this.#unavailableReason();
+    if (reason) return Promise.reject(new NoResponderError(reason));
     return new Promise((resolve, reject) => {
       const onReply = (reply: GatherReply) => {
         if (reply.kind === 'answer') resolve(reply.answer);
@@ -101,10 +101,10 @@ export class Requester {
 
   /** Handles a batch of replies. Throws MalformedMessageError. */
   handleReplies(records: readonly AnswerRecord[], home: unknown): void {
-    for (const [number, isRefusal, value] of records) {
+    for (const [number, isRejection, value] of records) {
       const request = this.#sent.get(number);
       if (!request) continue;
-      const reply: GatherReply = isRefusal ? rejection(decodeError(value)) : { kind: 'answer', answer: value };
+      const reply: GatherReply = isRejection ? rejection(decodeError(value)) : { kind: 'answer', answer: value };
       if (!isRedirectable(reply)) this.#homes.record(request.subject, home);
       this.#deliver(request, reply);
     }
@@ -215,8 +215,8 @@ export class Requester {
   }
 
   /** Fails all sent requests with AnswerLostError. They may have been executed, so callers retry with the same id. */
-  #failAll(why: string): void {
-    this.#fail([...this.#sent.values()], new AnswerLostError(why));
+  #failAll(reason: string): void {
+    this.#fail([...this.#sent.values()], new AnswerLostError(reason));
   }
 
   #handleDenied(wire: string): void {

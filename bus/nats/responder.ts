@@ -88,9 +88,9 @@ export class Responder {
       return;
     }
     this.dependencies.onProblem(`failed to send a reply: ${error.message}`);
-    const why =
+    const reason =
       error instanceof MessageTooLargeError ? error : new Error(`failed to encode the reply: ${error.message}`);
     for (const [number] of answers)
-      this.dependencies.connection.publish(to, encodeEnvelope(kinds.answers, [[number, 1, encodeError(why)]]));
+      this.dependencies.connection.publish(to, encodeEnvelope(kinds.answers, [[number, 1, encodeError(reason)]]));
   }
 }

@@ -139,7 +139,7 @@ export class NatsStreams {
     });
   }
 
-  #failAll(why: string): void {
-    for (const stream of this.#streams.values()) stream.fail(new Error(why));
+  #failAll(reason: string): void {
+    for (const stream of this.#streams.values()) stream.fail(new Error(reason));
   }
 }

@@ -17,8 +17,8 @@ export interface BackupOptions {
 
 /** Replaces an existing file only if it is a backup, and only once the new backup is complete. */
 export async function backup(name: string, options: BackupOptions): Promise<void> {
-  const folder = new FleetDirectory(options.fleet);
-  const fleet = folder.read();
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.read();
   if (!localControlPlaneNode(fleet))
     throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   const file = path.resolve(name);
@@ -32,18 +32,18 @@ export async function backup(name: string, options: BackupOptions): Promise<void
     const copy = path.join(own, 'store.rdb');
     const made = new Date().toISOString();
     // A replication snapshot, which includes every write acknowledged so far.
-    await progress.step('Copying the store', () => runRedisCommand(folder, adminStoreHost(fleet), ['--rdb', copy]));
+    await progress.step('Copying the store', () => runRedisCommand(directory, adminStoreHost(fleet), ['--rdb', copy]));
     const secrets = {
-      ca: folder.secret('ca'),
-      caKey: folder.secret('caKey'),
-      redisAdmin: folder.secret('redisAdmin'),
-      redisReplica: folder.secret('redisReplica'),
+      ca: directory.secret('ca'),
+      caKey: directory.secret('caKey'),
+      redisAdmin: directory.secret('redisAdmin'),
+      redisReplica: directory.secret('redisReplica'),
     };
     const format = await withFormat(storeAccess(options), (store) => store.inUse());
-    const facts = { made, version: troupeVersion, format, fleet, machines: folder.readMachines(), secrets };
+    const facts = { made, version: troupeVersion, format, fleet, machines: directory.readMachines(), secrets };
     await writeBackup(
       path.join(own, 'whole'),
-      { ...facts, audit: folder.readAudit(), settings: folder.readSettings() },
+      { ...facts, audit: directory.readAudit(), settings: directory.readSettings() },
       copy,
     );
     renameDurablySync(path.join(own, 'whole'), file);

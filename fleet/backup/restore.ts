@@ -37,15 +37,15 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
   const file = path.resolve(name);
   const backup = await progress.step(`Reading ${file}`, () => verifyBackup(file));
   const { metadata } = backup;
-  const why = findFormatMismatch(metadata.format ?? DEFAULT_FORMAT);
-  if (why !== undefined) throw new Error(`the cluster in ${file} ${why}`);
+  const problem = findFormatMismatch(metadata.format ?? DEFAULT_FORMAT);
+  if (problem !== undefined) throw new Error(`the cluster in ${file} ${problem}`);
   const fleet = createRestoredFleet(metadata, options);
-  const folder = new FleetDirectory(options.fleet);
+  const directory = new FleetDirectory(options.fleet);
   const plan = await planMachine({
     ...options,
     ...fleet,
     newFleet: fleet,
-    folder: folder.directory,
+    folder: directory.directory,
     name: fleet.machine,
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
@@ -58,12 +58,12 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
     progress.say('No changes were made (--dry-run).');
     return '';
   }
-  await prepareMachine(plan, folder.directory, progress);
+  await prepareMachine(plan, directory.directory, progress);
   await progress.step('Restoring the store', () => writeStore(file, backup, fleet));
-  writeFleetDirectory(folder, metadata, fleet, options.runtime);
+  writeFleetDirectory(directory, metadata, fleet, options.runtime);
   await startMachine({ ...options, progress }, true);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
-  return formatNextSteps(metadata, folder, fleet, await createInitialToken(folder, fleet, ports));
+  return formatNextSteps(metadata, directory, fleet, await createInitialToken(directory, fleet, ports));
 }
 
 /** The restored fleet gets a new ID, so that etcd members on the old machines cannot interfere. */
@@ -77,53 +77,53 @@ function createRestoredFleet({ fleet: before }: BackupMetadata, options: Restore
   return { ...fleet, ports, certificateYears, authorizationMode, era: eraOf(before) + 1 };
 }
 
-function writeFleetDirectory(folder: FleetDirectory, facts: BackupMetadata, fleet: Fleet, runtime: string): void {
+function writeFleetDirectory(directory: FleetDirectory, facts: BackupMetadata, fleet: Fleet, runtime: string): void {
   const clock = new SystemClock();
-  for (const name of backedUpSecrets) folder.writeSecret(name, facts.secrets[name]);
-  if (facts.settings) folder.writeSettings(facts.settings);
-  else folder.writeAudit(facts.audit);
-  ensureFleetCertificates(folder, fleet, { clock, random: new SystemRandom() });
+  for (const name of backedUpSecrets) directory.writeSecret(name, facts.secrets[name]);
+  if (facts.settings) directory.writeSettings(facts.settings);
+  else directory.writeAudit(facts.audit);
+  ensureFleetCertificates(directory, fleet, { clock, random: new SystemRandom() });
   const since = new Date(clock.now()).toISOString();
   const settings = recordSettings(facts.machines.find(({ name }) => name === fleet.machine)?.settings ?? {});
   const own = {
     ...fleet.controlMachines[0]!,
     since,
-    ...ensureProcessKeys(folder.directory, true, runtime),
+    ...ensureProcessKeys(directory.directory, true, runtime),
     ...settings,
   };
   const others = facts.machines.filter(({ name, address }) => address === undefined && name !== own.name);
-  folder.writeMachines([own, ...others]);
-  folder.isAuthoritative = true;
-  folder.write(fleet);
+  directory.writeMachines([own, ...others]);
+  directory.isAuthoritative = true;
+  directory.write(fleet);
 }
 
 /** Installs the snapshot as the base file of Redis' append-only directory. */
 async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet): Promise<void> {
   const own = path.join(data, 'redis');
-  const folder = path.join(own, 'appendonlydir');
+  const directory = path.join(own, 'appendonlydir');
   const name = 'appendonly.aof.1.base.rdb';
   ensureDirectory(data, 0o711);
-  ensureDirectory(folder, 0o700);
+  ensureDirectory(directory, 0o700);
   try {
-    const base = path.join(folder, name);
+    const base = path.join(directory, name);
     await pipeline(createReadStream(file, { start: storeOffset }), createWriteStream(base, { mode: 0o600 }));
     await run('redis-check-rdb', [base]);
-    writeFileSync(path.join(folder, 'appendonly.aof.manifest'), `file ${name} seq 1 type b\n`, { mode: 0o600 });
+    writeFileSync(path.join(directory, 'appendonly.aof.manifest'), `file ${name} seq 1 type b\n`, { mode: 0o600 });
     await run('chown', ['-R', `${serviceUsers.redis}:`, own]);
     flushTreeSync(own);
   } catch (error) {
     emptyDirectory(data); // It was empty before, and may be a mount point.
     const { stdout, message } = error as Error & { stdout?: string };
-    const why = stdout?.trim().split('\n').at(-1) || message;
+    const reason = stdout?.trim().split('\n').at(-1) || message;
     throw new Error(
-      `Redis failed to read the snapshot in the backup (${why}): install a Redis version at least as new as the one that wrote it`,
+      `Redis failed to read the snapshot in the backup (${reason}): install a Redis version at least as new as the one that wrote it`,
     );
   }
 }
 
 function formatNextSteps(
   { fleet: before, made }: BackupMetadata,
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   fleet: Fleet,
   token: string,
 ): string {
@@ -146,5 +146,5 @@ function formatNextSteps(
   const agents = isKnown
     ? 'Worker nodes reconnect automatically.'
     : `Worker nodes still connect to ${old}. Run this on each of them within an hour:\n  ${commandLine('join', [token])}`;
-  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${folder.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents].join('\n')}\n`;
+  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents].join('\n')}\n`;
 }

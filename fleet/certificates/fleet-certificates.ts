@@ -8,8 +8,8 @@ import { type TlsEndpoint, fetchServerCertificate } from './server-certificate.j
 
 const renewedByNode = 'its node, after two thirds of its lifetime';
 
-export async function fleetCertificates(folder: FleetDirectory): Promise<readonly ObservedCertificate[]> {
-  const fleet = folder.read();
+export async function fleetCertificates(directory: FleetDirectory): Promise<readonly ObservedCertificate[]> {
+  const fleet = directory.read();
   const servers = fleet.controlMachines.flatMap((machine) => serversOf(machine, fleet));
   const seen = servers.map(async ({ what, place }) => ({
     what,
@@ -17,27 +17,27 @@ export async function fleetCertificates(folder: FleetDirectory): Promise<readonl
     renewedBy: renewedByNode,
     seen: await fetchServerCertificate(place),
   }));
-  const authority = {
+  const caStatus = {
     what: 'authority of the fleet',
-    where: folder.path('ca'),
+    where: directory.path('ca'),
     renewedBy: 'each control-plane node, after half of its lifetime, with the same key',
-    seen: new X509Certificate(folder.secret('ca')),
+    seen: new X509Certificate(directory.secret('ca')),
   };
-  return [...(await Promise.all(seen)), ...notYetValidOnDisk(folder), authority];
+  return [...(await Promise.all(seen)), ...notYetValidOnDisk(directory), caStatus];
 }
 
 /** A server that is down presents no certificate, so the file is the only evidence of the cause. */
-function notYetValidOnDisk(folder: FleetDirectory): readonly ObservedCertificate[] {
-  const where = folder.path('certificate');
-  const seen = existsSync(where) ? new X509Certificate(folder.secret('certificate')) : undefined;
+function notYetValidOnDisk(directory: FleetDirectory): readonly ObservedCertificate[] {
+  const where = directory.path('certificate');
+  const seen = existsSync(where) ? new X509Certificate(directory.secret('certificate')) : undefined;
   if (!seen || seen.validFromDate.getTime() <= Date.now()) return [];
   return [{ what: 'this machine', where, renewedBy: 'its node, at the next start', seen }];
 }
 
 function serversOf({ name, address: host }: Fleet['controlMachines'][0], { ports }: Fleet) {
-  const on = (what: string, place: Omit<TlsEndpoint, 'host'>) => ({
+  const on = (what: string, endpoint: Omit<TlsEndpoint, 'host'>) => ({
     what: `${what} on ${name}`,
-    place: { host, ...place },
+    place: { host, ...endpoint },
   });
   return [
     on('API server', { port: ports.api }),

@@ -45,14 +45,14 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
   const after = await withRecords(access, options, ports, async (store) => {
     const bytes = await store.getRecord(CA_RECORD);
     if (!bytes) throw new Error(`cluster ${access.cluster} has no CA yet: start a host first`);
-    const kept: StoredCa = JSON.parse(Buffer.from(bytes).toString());
-    if (step === undefined) return kept;
-    if (step !== nextRotationStep(kept))
+    const stored: StoredCa = JSON.parse(Buffer.from(bytes).toString());
+    if (step === undefined) return stored;
+    if (step !== nextRotationStep(stored))
       throw new Error(
-        `the next rotation step is ${nextRotationStep(kept)}, not ${step}: run \`${commandLine('certs', ['rotate-ca'])}\` for instructions`,
+        `the next rotation step is ${nextRotationStep(stored)}, not ${step}: run \`${commandLine('certs', ['rotate-ca'])}\` for instructions`,
       );
     const days = lifetimesOf(access.fleet?.certificateYears).authority;
-    const changed = applyRotationStep(kept, () =>
+    const changed = applyRotationStep(stored, () =>
       issueCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports),
     );
     await store.putRecord(CA_RECORD, Buffer.from(JSON.stringify(changed)));

@@ -21,7 +21,9 @@ export interface FailoverManagerOptions {
 }
 
 export function runFailoverManager({ fleet, data }: FailoverManagerOptions): Promise<void> {
-  return runUntilSignal('keeper', data, (life) => manageFailover(new FleetFile(fleet, life.clock, life.logger), life));
+  return runUntilSignal('keeper', data, (context) =>
+    manageFailover(new FleetFile(fleet, context.clock, context.logger), context),
+  );
 }
 
 async function manageFailover(file: FleetFile, { clock, logger, progress, cleanups }: ProcessContext): Promise<void> {
@@ -61,7 +63,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
     addresses.close();
   });
   progress.say(`Failover manager on ${machine} is managing the store at ${storeAddress.address}.`);
-  await Promise.race([finished, addresses.ended.then((why) => Promise.reject(new Error(why)))]);
+  await Promise.race([finished, addresses.ended.then((reason) => Promise.reject(new Error(reason)))]);
 }
 
 function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, VirtualIp | undefined>>): VirtualIps {

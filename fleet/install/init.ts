@@ -78,12 +78,12 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   const settings = embedFiles(withAuthorizationMode(options.settings ?? {}, fleet));
   await checkSettings(settings, options.settings);
   if (!contents) await checkServiceRange(settings);
-  const folder = new FleetDirectory(options.fleet);
+  const directory = new FleetDirectory(options.fleet);
   const plan = await planMachine({
     ...options,
     ...fleet,
     newFleet: fleet,
-    folder: folder.directory,
+    folder: directory.directory,
     name: fleet.machine,
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
@@ -102,25 +102,25 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
     progress.say('No changes were made (--dry-run).');
     return '';
   }
-  await prepareMachine(plan, folder.directory, progress);
+  await prepareMachine(plan, directory.directory, progress);
   await contents?.write(progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   const isPerMachine = (flag: string) => settingCatalog().get(flag)!.isPerMachine;
   const { flags: own } = pickSettings(settings, isPerMachine);
   // Settings are written first, because the machine would otherwise start with the defaults.
-  folder.writeSettings({ ...pickSettings(settings, (flag) => !isPerMachine(flag)), revision: 1 });
-  folder.write(fleet);
+  directory.writeSettings({ ...pickSettings(settings, (flag) => !isPerMachine(flag)), revision: 1 });
+  directory.write(fleet);
   for (const name of ['redisAdmin', 'redisReplica'] as const)
-    folder.writeSecret(name, randomBytes(passwordBytes).toString('base64url'));
-  ensureFleetCertificates(folder, fleet, ports);
+    directory.writeSecret(name, randomBytes(passwordBytes).toString('base64url'));
+  ensureFleetCertificates(directory, fleet, ports);
   const since = new Date(ports.clock.now()).toISOString();
-  const processes = ensureProcessKeys(folder.directory, true, options.runtime);
-  folder.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
+  const processes = ensureProcessKeys(directory.directory, true, options.runtime);
+  directory.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
   await startMachine({ ...options, progress }, true);
-  const token = await createInitialToken(folder, fleet, ports);
+  const token = await createInitialToken(directory, fleet, ports);
   if (options.kubeconfigMerge)
-    await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(folder.kubeconfig, progress);
-  return `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${folder.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`;
+    await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(directory.kubeconfig, progress);
+  return `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`;
 }
 
 /** The part of a machine record that holds its per-machine settings. */
@@ -179,13 +179,13 @@ export function buildFleetConfig(options: InitOptions): Fleet {
 }
 
 export async function createInitialToken(
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   fleet: Fleet,
   { clock, random }: { clock: SystemClock; random: SystemRandom },
 ): Promise<string> {
-  const client = await ClusterClient.connect({ kubeconfig: folder.kubeconfig });
+  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig });
   try {
-    const caHash = hashCaKey(readFileSync(folder.path('ca'), 'utf8'));
+    const caHash = hashCaKey(readFileSync(directory.path('ca'), 'utf8'));
     return await createJoinToken(agentToken, { fleet, caHash, records: new FleetRecords(client), random }, clock.now());
   } finally {
     client.close();

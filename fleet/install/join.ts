@@ -33,7 +33,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
   const progress = new Progress();
   const token = parseJoinToken(text);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
-  const folder = new FleetDirectory(options.fleet);
+  const directory = new FleetDirectory(options.fleet);
   const given = embedFiles(options.settings ?? {});
   const ownSettings = pickSettings(given, isNodeSetting);
   await checkSettings(ownSettings);
@@ -42,13 +42,13 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     assertNoProblems([
       `${target.address} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
     ]);
-  if (isWorkerOf(token, folder)) {
-    const change = commandLine('settings', ['set', '--machine', folder.read().machine]);
+  if (isWorkerOf(token, directory)) {
+    const change = commandLine('settings', ['set', '--machine', directory.read().machine]);
     if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
-    assertNoProblems(findRejoinProblems(token, folder.read(), target.facts.fleet));
-    if (!options.dryRun) return rejoin(target, folder, progress);
+    assertNoProblems(findRejoinProblems(token, directory.read(), target.facts.fleet));
+    if (!options.dryRun) return rejoin(target, directory, progress);
     return progress.say(
-      `${folder.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
+      `${directory.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
     );
   }
   const { ports, cluster, storeAddress } = target.facts.fleet;
@@ -56,7 +56,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
   const own = ownAddress(options.address ?? target.localAddress);
   const plan = await planMachine({
     ...options,
-    folder: folder.directory,
+    folder: directory.directory,
     name: machine,
     ports,
     isControl,
@@ -68,11 +68,11 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
   const warning = isControl ? availabilityWarning(target.facts.fleet, controlPlaneNodes) : undefined;
   if (warning !== undefined) progress.say(`Warning: ${warning}.`);
   if (options.dryRun) return progress.say(dryRunNotice);
-  await prepareMachine(plan, folder.directory, progress);
+  await prepareMachine(plan, directory.directory, progress);
   const risk = isControl ? natsClusteringWarning(natsVersion()) : undefined;
   if (risk !== undefined) progress.say(risk);
   const address = isControl ? { address: own } : {};
-  const processes = ensureProcessKeys(folder.directory, isControl, options.runtime);
+  const processes = ensureProcessKeys(directory.directory, isControl, options.runtime);
   const answer = await requestJoin(target, {
     id,
     secret,
@@ -90,14 +90,14 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     storeAddress: here(answer.fleet.storeAddress),
     apiAddress: here(answer.fleet.apiAddress),
   };
-  if (answer.settings) folder.writeSettings(answer.settings);
-  folder.write(fleet);
-  folder.writeSecret('ca', answer.authorityPem);
+  if (answer.settings) directory.writeSettings(answer.settings);
+  directory.write(fleet);
+  directory.writeSecret('ca', answer.authorityPem);
   if (answer.secrets) {
     const { machines, audit, ...secrets } = answer.secrets;
-    folder.writeMachines(machines);
-    if (!answer.settings) folder.writeAudit(audit);
-    for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) folder.writeSecret(name, secrets[name]);
+    directory.writeMachines(machines);
+    if (!answer.settings) directory.writeAudit(audit);
+    for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) directory.writeSecret(name, secrets[name]);
   }
   await startMachine({ ...options, progress }, isControl);
   progress.say(`${machine} joined cluster ${cluster}${isControl ? ' as a control-plane node' : ''}.`);
@@ -112,8 +112,10 @@ async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinT
 }
 
 /** Whether this is a worker of the token's cluster, which may have been restored at other addresses. */
-function isWorkerOf({ authority }: JoinToken, folder: FleetDirectory): boolean {
-  return folder.exists && !localControlPlaneNode(folder.read()) && hashCaKey(folder.secret('ca')) === authority;
+function isWorkerOf({ authority }: JoinToken, directory: FleetDirectory): boolean {
+  return (
+    directory.exists && !localControlPlaneNode(directory.read()) && hashCaKey(directory.secret('ca')) === authority
+  );
 }
 
 /**
@@ -134,9 +136,9 @@ export function findRejoinProblems(
   ];
 }
 
-async function rejoin({ facts }: JoinTarget, folder: FleetDirectory, progress: Progress): Promise<void> {
-  applyFleetFacts(folder, facts);
-  const { machine, cluster } = folder.read();
-  await restartMachine(folder, progress);
+async function rejoin({ facts }: JoinTarget, directory: FleetDirectory, progress: Progress): Promise<void> {
+  applyFleetFacts(directory, facts);
+  const { machine, cluster } = directory.read();
+  await restartMachine(directory, progress);
   progress.say(`${machine} reconnected to cluster ${cluster}.`);
 }

@@ -37,10 +37,10 @@ export interface StartMachineOptions {
 }
 
 /** Installs packages and creates users. Call it before writing the machine's own files. */
-export async function prepareMachine({ made }: MachinePlan, folder: string, progress: Progress): Promise<void> {
+export async function prepareMachine({ made }: MachinePlan, directory: string, progress: Progress): Promise<void> {
   // Service users must be able to reach their directories. Secrets are written with explicit modes.
   process.umask(0o022);
-  updateInstallManifest(folder, made);
+  updateInstallManifest(directory, made);
   if (made.packages.length > 0) await installDebianPackages(made.packages, progress);
   // Otherwise Debian's own services would start next to Troupe's at the next boot.
   const services = made.packages.flatMap((name) => serviceOf[name] ?? []);
@@ -52,7 +52,7 @@ export async function prepareMachine({ made }: MachinePlan, folder: string, prog
 /** Resolves when all processes are ready. On timeout, rejects with their last output and leaves them running. */
 export async function startMachine(
   { fleet, data, runtime, progress }: StartMachineOptions,
-  isControl: boolean,
+  isControlPlane: boolean,
 ): Promise<void> {
   const line = [...process.execArgv, process.argv[1]!, 'run', '--fleet', fleet];
   if (runtime !== '') line.push('--runtime', runtime);
@@ -66,27 +66,27 @@ export async function startMachine(
     spawn(process.execPath, line, { detached: true, stdio: ['ignore', log, log] }).unref();
     closeSync(log);
   }
-  const processes = isControl
+  const processes = isControlPlane
     ? ['host', ...(servesApi(new FleetDirectory(fleet).read()) ? ['gateway'] : []), 'node']
     : ['node'];
-  const kubeconfig = isControl ? [new FleetDirectory(fleet).kubeconfig] : [];
+  const kubeconfig = isControlPlane ? [new FleetDirectory(fleet).kubeconfig] : [];
   await progress.step(`Starting ${processes.join(', ')}`, () => waitUntilReady(data, processes, kubeconfig));
 }
 
 /** Containers keep running. `meanwhile` runs while all processes are stopped. Resolves when they are ready again. */
 export async function restartMachine(
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   progress: Progress,
   meanwhile: () => void = () => {},
 ): Promise<void> {
-  const fleet = folder.read();
+  const fleet = directory.read();
   const { data } = fleet;
   const runtime = runningCluster(path.join(data, 'machine'))?.runtime ?? '';
   if (hasSystemd()) await runVisibly('systemctl', ['stop', path.basename(unitFile)]);
   await stopMachineProcesses(data);
   clearProcessStatus(data);
   meanwhile();
-  await startMachine({ fleet: folder.file, data, runtime, progress }, localControlPlaneNode(fleet) !== undefined);
+  await startMachine({ fleet: directory.file, data, runtime, progress }, localControlPlaneNode(fleet) !== undefined);
 }
 
 /** Resolves when all of the machine's processes have exited. */

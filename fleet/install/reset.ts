@@ -36,13 +36,13 @@ const isOwnEntry = (name: string): boolean => dataEntries.includes(name) || name
 /** Removes the keys even if another step fails, then throws with a list of what remains. Idempotent. */
 export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const progress = new Progress();
-  const folder = new FleetDirectory(file);
-  const made = readInstallManifest(folder.directory);
+  const directory = new FleetDirectory(file);
+  const made = readInstallManifest(directory.directory);
   if (!made)
     return progress.say(
       `Nothing to reset: this machine was not set up by \`${commandLine('init')}\` or \`${commandLine('join')}\`.`,
     );
-  const fleet = readableFleet(folder);
+  const fleet = readableFleet(directory);
   // Without failover managers, the first control-plane node runs the only Redis primary.
   const hasStore =
     fleet !== undefined && !hasFailoverManagers(fleet) && fleet.controlMachines[0]?.name === fleet.machine;
@@ -53,8 +53,8 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
     if (!(await confirm(question, false))) return progress.say('No changes were made.');
   }
   process.chdir('/'); // The current directory may be about to be deleted.
-  if (existsSync(folder.kubeconfig)) await removeAndReport(folder.kubeconfig, progress);
-  const problems = await removeInstalled(made, folder.directory, progress);
+  if (existsSync(directory.kubeconfig)) await removeAndReport(directory.kubeconfig, progress);
+  const problems = await removeInstalled(made, directory.directory, progress);
   if (problems.length > 0)
     throw new Error(
       `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
@@ -62,9 +62,9 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   progress.say(formatSummary(made, fleet && !localControlPlaneNode(fleet) ? fleet.machine : undefined));
 }
 
-function readableFleet(folder: FleetDirectory): Fleet | undefined {
+function readableFleet(directory: FleetDirectory): Fleet | undefined {
   try {
-    return folder.read();
+    return directory.read();
   } catch {
     return undefined; // The fleet file is needed only for messages.
   }

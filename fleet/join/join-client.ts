@@ -42,10 +42,10 @@ export interface JoinTarget {
 /** Tries each address in the token until one responds. Throws a one-line message. */
 export async function findJoinServer(token: JoinToken, nowMs: number): Promise<JoinTarget> {
   const errors: string[] = [];
-  for (const place of token.places) {
-    const response = await sendRequest(place, '/fleet', { rejectUnauthorized: false }).catch((error: Error) => error);
+  for (const address of token.places) {
+    const response = await sendRequest(address, '/fleet', { rejectUnauthorized: false }).catch((error: Error) => error);
     if (response instanceof Error) {
-      errors.push(`${place}: ${response.message}`);
+      errors.push(`${address}: ${response.message}`);
       continue;
     }
     const offMs = nowMs - response.timeMs;
@@ -56,8 +56,8 @@ export async function findJoinServer(token: JoinToken, nowMs: number): Promise<J
     if (token.untilMs <= response.timeMs)
       throw new Error(`${describeExpiry(token.untilMs, response.timeMs)}: ${newTokenHint}`);
     return {
-      address: place,
-      facts: await fetchVerifiedFacts(place, JSON.parse(response.body), token),
+      address,
+      facts: await fetchVerifiedFacts(address, JSON.parse(response.body), token),
       localAddress: response.localAddress,
     };
   }
@@ -70,16 +70,16 @@ export async function findJoinServer(token: JoinToken, nowMs: number): Promise<J
  * Anyone can replay the CA certificate, so only its public key is taken from `claimed`. A second request verifies the
  * server against that key.
  */
-async function fetchVerifiedFacts(place: string, claimed: FleetFacts, { authority }: JoinToken): Promise<FleetFacts> {
-  if (hashCaKey(claimed.authorityPem) !== authority) throw untrustedServerError(place);
-  const facts = await fetchFleetFacts(place, claimed.authorityPem);
+async function fetchVerifiedFacts(address: string, claimed: FleetFacts, { authority }: JoinToken): Promise<FleetFacts> {
+  if (hashCaKey(claimed.authorityPem) !== authority) throw untrustedServerError(address);
+  const facts = await fetchFleetFacts(address, claimed.authorityPem);
   // The PEM could contain more certificates. Trust only the one that was compared.
   return { ...facts, authorityPem: new X509Certificate(facts.authorityPem).toString() };
 }
 
-const untrustedServerError = (place: string): Error =>
+const untrustedServerError = (address: string): Error =>
   new Error(
-    `failed to verify ${place}: it belongs to another cluster, or the connection is being intercepted. No secret was sent`,
+    `failed to verify ${address}: it belongs to another cluster, or the connection is being intercepted. No secret was sent`,
   );
 
 const newTokenHint = 'Run `troupe machines token` on a control-plane node to create a new token';
@@ -96,16 +96,16 @@ export async function requestJoin({ address, facts }: JoinTarget, wanted: JoinRe
  * Queries a known control-plane node. Verifies it by the CA's public key only, because the certificate in `ca` may have
  * expired while this machine was off.
  */
-export async function fetchFleetFacts(place: string, ca: string, poll?: LongPoll): Promise<FleetFacts> {
-  const { body, certificate } = await sendRequest(place, '/fleet', { rejectUnauthorized: false }, undefined, poll);
+export async function fetchFleetFacts(address: string, ca: string, poll?: LongPoll): Promise<FleetFacts> {
+  const { body, certificate } = await sendRequest(address, '/fleet', { rejectUnauthorized: false }, undefined, poll);
   const facts: FleetFacts = JSON.parse(body);
   const isTheirs = certificate?.verify(new X509Certificate(ca).publicKey) === true;
   if (isTheirs && hashCaKey(facts.authorityPem) === hashCaKey(ca)) return facts;
-  throw untrustedServerError(place);
+  throw untrustedServerError(address);
 }
 
 function sendRequest(
-  place: string,
+  address: string,
   path: string,
   trust: { readonly ca?: string; readonly rejectUnauthorized?: boolean },
   body?: string,
@@ -120,7 +120,7 @@ function sendRequest(
       headers: poll.tag === undefined ? {} : { 'if-none-match': poll.tag },
     };
     const options = { ...trust, method, signal, agent: false, ...polling };
-    const outgoing = request(`https://${place}${path}`, options, (response) => {
+    const outgoing = request(`https://${address}${path}`, options, (response) => {
       const { statusCode: code = 0, headers, socket } = response;
       const localAddress = socket.localAddress?.replace(/^::ffff:/, '') ?? '';
       const timeMs = Date.parse(headers.date ?? '');

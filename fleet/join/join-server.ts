@@ -117,7 +117,7 @@ export class JoinServer {
 
   async #join(request: JoinRequest): Promise<JoinResult> {
     const { records, joined, folder, logger } = this.deps;
-    const { isControl, replaces, machine } = await records((kept) => this.#admit(kept, request));
+    const { isControl, replaces, machine } = await records((stored) => this.#admit(stored, request));
     await joined();
     const joinsVoters = isControl && replaces !== undefined && hasFailoverManagers(this.deps.fleet());
     if (joinsVoters) await addEtcdMember(machine.name, this.deps);
@@ -138,8 +138,8 @@ export class JoinServer {
   async #admit(records: FleetRecords, request: JoinRequest): Promise<Admitted> {
     const name = tokenSecretName(request.id);
     const token = await records.read<TokenRecord>(name);
-    const why = findTokenProblem(token?.value, request, this.deps.clock.now());
-    if (why !== undefined || token === undefined) throw new JoinRejectedError(why);
+    const problem = findTokenProblem(token?.value, request, this.deps.clock.now());
+    if (problem !== undefined || token === undefined) throw new JoinRejectedError(problem);
     const { isControl, replaces } = token.value;
     const { value: all } = await records.machines();
     const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], this.deps.clock.now()));
@@ -183,10 +183,10 @@ function isNodeOf(machine: MachineRecord, name: string): boolean {
 }
 
 /** Builds the record with only the keys that the token's role allows. */
-function recordOf({ machine }: JoinRequest, isControl: boolean, since: string): MachineRecord {
+function recordOf({ machine }: JoinRequest, isControlPlane: boolean, since: string): MachineRecord {
   const { name, address, simulated, settings, keys } = machine;
   const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
-  const record = isControl ? { ...agents, address, keys } : { ...agents, keys: { agent: keys?.agent } };
+  const record = isControlPlane ? { ...agents, address, keys } : { ...agents, keys: { agent: keys?.agent } };
   if (!isMachineRecord(record as MachineRecord))
     throw new JoinRejectedError('invalid join request: the machine name or its keys are missing or invalid');
   return record as MachineRecord;

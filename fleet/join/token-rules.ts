@@ -3,7 +3,7 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { JoinRequest, TokenRecord } from './join-messages.js';
 
 /** The longest lifetime that `--hours` allows, plus an hour for clock skew. */
-const lifeMaxMs = (24 * 7 + 1) * 3_600_000;
+const lifetimeMaxMs = (24 * 7 + 1) * 3_600_000;
 
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('hex');
 
@@ -15,7 +15,7 @@ export function findTokenProblem(
   const isKnown = token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashOf(secret)));
   if (!isKnown) return 'unknown token: it was revoked or belongs to another cluster';
   if (token.untilMs <= nowMs) return describeExpiry(token.untilMs, nowMs);
-  if (token.untilMs > nowMs + lifeMaxMs) return "the token was created while the cluster's clock was ahead";
+  if (token.untilMs > nowMs + lifetimeMaxMs) return "the token was created while the cluster's clock was ahead";
   if (token.usesLeft <= 0 && !hasUsed(token, machine))
     return `the token was already used by ${token.usedBy.join(', ')}`;
   return undefined;

@@ -17,8 +17,8 @@ export async function readControlPlane(records: FleetRecords, options: MachinesO
   const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
   const names = machines.map(({ name }) => name);
   if (names.length < CONTROL_PLANE_NODES_MAX) return { names, hasFailover: false };
-  const folder = new FleetDirectory(options.fleet);
-  const fleet = folder.exists ? folder.read() : undefined;
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.exists ? directory.read() : undefined;
   const own = fleet && localControlPlaneNode(fleet);
   if (!own || !machines.some((one) => isSameMachine(own, one)))
     throw new Error(`this command must run on a control-plane node: use one of ${names.join(', ')}`);

@@ -86,15 +86,15 @@ async function evictAllPods(nodes: readonly string[], client: ClusterClient, pro
   for (let reportedMs = Date.now(); ; await pause(pollIntervalMs)) {
     const left = (await podsOn(nodes, client)).filter((pod) => !isSkippedByDrain(pod));
     if (left.length === 0) return;
-    let why = 'terminating';
+    let reason = 'terminating';
     for (const pod of left.filter(({ metadata }) => metadata.deletionTimestamp === undefined))
       await evict(pod, client).catch((error: Error) => {
         if (!(error instanceof ServerError) || error.status.code !== 429) throw error;
-        why = error.status.message ?? why;
+        reason = error.status.message ?? reason;
       });
     if (Date.now() - reportedMs < reportIntervalMs) continue;
     reportedMs = Date.now();
-    progress.say(`  waiting for ${left.map(keyOf).join(', ')} (${why})`);
+    progress.say(`  waiting for ${left.map(keyOf).join(', ')} (${reason})`);
   }
 }
 

@@ -25,8 +25,8 @@ const catchUpMs = 120_000;
  * only one.
  */
 export async function assertCanDrain(name: string, options: MachinesOptions): Promise<void> {
-  const folder = new FleetDirectory(options.fleet);
-  const fleet = folder.read();
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.read();
   const { value: machines } = await withCluster(options, (records) => records.machines());
   const other = machines.find((one) => one.isLeaving && one.name !== name);
   if (other)
@@ -34,9 +34,9 @@ export async function assertCanDrain(name: string, options: MachinesOptions): Pr
       `${other.name} is already drained, and only one control-plane node can be drained at a time: run \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
     );
   // Queries as if from the leaving node, so that this node's own processes must respond too.
-  const responding = await queryPeers({ ...fleet, machine: name }, folder.secret('ca'));
-  const why = findDrainBlocker(name, controlPlaneOf(fleet), [...responding.keys()]);
-  if (why !== undefined) throw new Error(why);
+  const responding = await queryPeers({ ...fleet, machine: name }, directory.secret('ca'));
+  const problem = findDrainBlocker(name, controlPlaneOf(fleet), [...responding.keys()]);
+  if (problem !== undefined) throw new Error(problem);
 }
 
 /** Resolves when the cluster no longer depends on the node. Idempotent. */
@@ -84,9 +84,9 @@ export async function setLeaving(name: string, isLeaving: boolean, records: Flee
 }
 
 /** Waits until another node has the Redis primary and the API's virtual IP. */
-async function waitForTakeover(name: string, folder: FleetDirectory): Promise<void> {
-  const { apiAddress } = folder.read();
-  const register = createEtcdRegister(toFleetSource(folder), new SystemClock());
+async function waitForTakeover(name: string, directory: FleetDirectory): Promise<void> {
+  const { apiAddress } = directory.read();
+  const register = createEtcdRegister(toFleetSource(directory), new SystemClock());
   for (const endMs = Date.now() + handOverMs; ; await pause(pollIntervalMs)) {
     const { view } = await register.read().catch(() => ({ view: undefined }));
     const hasOtherPrimary = view?.store.kind === 'reign' && view.store.isOpen && view.store.owner !== name;
@@ -103,13 +103,13 @@ async function waitForTakeover(name: string, folder: FleetDirectory): Promise<vo
  * Waits until the node is the primary or an up-to-date replica. Until then, the failure of another node could lose
  * writes.
  */
-export async function waitForReplication(name: string, folder: FleetDirectory): Promise<void> {
-  const address = folder.read().controlMachines.find((one) => one.name === name)?.address;
+export async function waitForReplication(name: string, directory: FleetDirectory): Promise<void> {
+  const address = directory.read().controlMachines.find((one) => one.name === name)?.address;
   if (address === undefined) throw new Error(`${name} is not a control-plane node`);
   const onlineReplica = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
-  const reportOf = (host: string) => runRedisCommand(folder, host, ['INFO']).catch(() => '');
+  const reportOf = (host: string) => runRedisCommand(directory, host, ['INFO']).catch(() => '');
   for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
-    const report = await reportOf(storeHost(folder.read()));
+    const report = await reportOf(storeHost(directory.read()));
     if (onlineReplica.test(report)) return;
     const primaryId = /^run_id:\w+/m.exec(report)?.[0];
     if (primaryId !== undefined && (await reportOf(address)).includes(primaryId)) return;

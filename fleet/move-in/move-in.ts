@@ -87,9 +87,9 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
     progress.say(`Migrated ${count} objects.`);
   } catch (error) {
     emptyDirectory(data); // It was empty before, and may be a mount point.
-    const why = error instanceof Error ? error.message.trim().split('\n').at(-1) : String(error);
+    const reason = error instanceof Error ? error.message.trim().split('\n').at(-1) : String(error);
     throw new Error(
-      `failed to migrate the cluster (${why}): fix the cause and try again, or run \`${commandLine('reset')}\``,
+      `failed to migrate the cluster (${reason}): fix the cause and try again, or run \`${commandLine('reset')}\``,
     );
   }
 }

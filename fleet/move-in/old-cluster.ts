@@ -35,15 +35,15 @@ export interface OldCluster {
 }
 
 /** Does not modify the directory. Throws one line if it does not contain a stopped cluster. */
-export async function withOldCluster<T>(folder: string, work: (old: OldCluster) => Promise<T>): Promise<T> {
-  const file = path.join(folder, 'store', 'data.mdb');
+export async function withOldCluster<T>(dir: string, work: (old: OldCluster) => Promise<T>): Promise<T> {
+  const file = path.join(dir, 'store', 'data.mdb');
   if (!existsSync(file))
     throw new Error(
-      `${displayPath(folder)} has no store that this user can read: --from must be the data directory of \`${commandLine('up')}\``,
+      `${displayPath(dir)} has no store that this user can read: --from must be the data directory of \`${commandLine('up')}\``,
     );
-  if (runningCluster(folder))
+  if (runningCluster(dir))
     throw new Error(
-      `the cluster in ${displayPath(folder)} is running: stop it with \`${commandLine('down', dataFlag(folder))}\``,
+      `the cluster in ${displayPath(dir)} is running: stop it with \`${commandLine('down', dataFlag(dir))}\``,
     );
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-move-'));
   try {
@@ -53,7 +53,7 @@ export async function withOldCluster<T>(folder: string, work: (old: OldCluster) 
       throw new Error(error.message.replace(directory, path.dirname(file)));
     });
     try {
-      return await work({ store, facts: await inspectCluster(folder, store) });
+      return await work({ store, facts: await inspectCluster(dir, store) });
     } finally {
       await store.close();
     }
@@ -64,8 +64,8 @@ export async function withOldCluster<T>(folder: string, work: (old: OldCluster) 
 
 async function inspectCluster(folder: string, store: LmdbStore): Promise<OldClusterInfo> {
   const { apiPort, authorizationMode } = readPersistedMachine(folder) ?? {};
-  const kept = { folder, apiPort, authorizationMode };
-  if (await isEncrypted(store)) return { ...kept, isEncrypted: true, hasIdlePolicies: false, isOpen: false };
+  const oldCluster = { folder, apiPort, authorizationMode };
+  if (await isEncrypted(store)) return { ...oldCluster, isEncrypted: true, hasIdlePolicies: false, isOpen: false };
   const real = (await objectsOf(store, 'nodes')).filter((node) => !isSimulated(node)).map(({ metadata }) => metadata);
   const own =
     real.find(({ name }) => name === machineName()) ??
@@ -74,7 +74,7 @@ async function inspectCluster(folder: string, store: LmdbStore): Promise<OldClus
   const system = (await objectsOf(store, 'namespaces')).find(({ metadata }) => metadata.name === ENFORCED.namespace);
   const isEnforced = system?.metadata.annotations?.[ENFORCED.annotation] === 'true';
   return {
-    ...kept,
+    ...oldCluster,
     node: own?.name,
     isEncrypted: false,
     hasIdlePolicies: policies.length > 0 && !(await store.getRecord(POLICIES_RECORD)),

@@ -8,9 +8,9 @@ import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { PermissionsError } from './members.js';
 
 /** Creates a directory with mode 0700 for secrets. */
-export function makePrivateDirectory(folder: string): string {
-  ensureDirectory(folder, 0o700);
-  return folder;
+export function makePrivateDirectory(directory: string): string {
+  ensureDirectory(directory, 0o700);
+  return directory;
 }
 
 /** A new password has 256 bits, in characters that need no quoting. */
@@ -36,7 +36,7 @@ function ensureSecret(file: string, make: () => string): string {
 }
 
 /** Deletes the secrets of former members. */
-export function removeStaleSecrets(folder: string, names: ReadonlySet<string>): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true }))
-    if (entry.isDirectory() && !names.has(entry.name)) rmSync(path.join(folder, entry.name), { recursive: true });
+export function removeStaleSecrets(directory: string, names: ReadonlySet<string>): void {
+  for (const entry of readdirSync(directory, { withFileTypes: true }))
+    if (entry.isDirectory() && !names.has(entry.name)) rmSync(path.join(directory, entry.name), { recursive: true });
 }

@@ -42,17 +42,17 @@ export interface ChangeAddressOptions extends Pick<AddressChange, 'storeAddress'
 
 /** Idempotent, even after an interruption. Throws one line with the cause and the fix. */
 export async function changeAddress(given: string | undefined, options: ChangeAddressOptions): Promise<string> {
-  const folder = new FleetDirectory(options.fleet);
-  const fleet = folder.read();
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.read();
   const progress = new Progress();
   if (process.getuid?.() !== 0) throw new Error('changing an address requires root: run the command with sudo');
   const { node = fleet.machine, storeAddress, apiAddress } = options;
   const isOwnMove = node === fleet.machine && localControlPlaneNode(fleet) !== undefined;
   if (!isOwnMove && (storeAddress ?? apiAddress) !== undefined)
     throw new Error('--store-address and --api-address apply only on the control-plane node that has moved');
-  if (isOwnMove) return moveOwnNode({ address: ownAddress(given), storeAddress, apiAddress }, folder, progress);
+  if (isOwnMove) return moveOwnNode({ address: ownAddress(given), storeAddress, apiAddress }, directory, progress);
   if (node !== fleet.machine) {
-    await followOtherNode(node, given, folder, progress);
+    await followOtherNode(node, given, directory, progress);
     return '';
   }
   const follow = commandLine('change-address', [given ?? 'ADDRESS', '--node', fleet.controlMachines[0]!.name]);
@@ -69,8 +69,8 @@ async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progre
   const clock = new SystemClock();
   const peers = await queryPeers(fleet, folder.secret('ca'));
   const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
-  const why = findMoveProblem(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, folder));
-  if (why !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${why}`);
+  const problem = findMoveProblem(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, folder));
+  if (problem !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${problem}`);
   const hasStore = isFixedPrimary(fleet.machine, controlPlaneOf(fleet));
   const publish = (hosts: readonly string[]) =>
     progress.step('Updating the address in the cluster', () => publishAddress(folder, address, hosts, clock));
@@ -95,12 +95,12 @@ async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progre
 }
 
 /** Validates virtual IPs given as flags, as `init` does. */
-async function newSharedAddressProblem(change: AddressChange, folder: FleetDirectory): Promise<string | undefined> {
+async function newSharedAddressProblem(change: AddressChange, directory: FleetDirectory): Promise<string | undefined> {
   if (change.storeAddress !== undefined && !onPath('etcd'))
     return '--store-address requires etcd: run `apt-get install etcd-server`, then `systemctl disable --now etcd`';
   const none = { storeAddress: undefined, apiAddress: undefined };
-  const given = withOwnAddress({ ...folder.read(), ...none }, change, interfaceOf(change.address));
-  const inPool = poolProblems({ ...given, controlMachines: [] }, folder.readSettings().flags);
+  const given = withOwnAddress({ ...directory.read(), ...none }, change, interfaceOf(change.address));
+  const inPool = poolProblems({ ...given, controlMachines: [] }, directory.readSettings().flags);
   return [...(await sharedAddressProblems(given, change.address)), ...inPool][0];
 }
 
@@ -108,30 +108,34 @@ async function newSharedAddressProblem(change: AddressChange, folder: FleetDirec
 async function followOtherNode(
   node: string,
   address: string | undefined,
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   progress: Progress,
 ): Promise<void> {
-  const fleet = folder.read();
+  const fleet = directory.read();
   if (address === undefined)
     throw new Error(`--node needs the new address: \`${commandLine('change-address', ['ADDRESS', '--node', node])}\``);
-  const refusal = (why: string) => new Error(`cannot use ${address} for ${node}: ${why}`);
-  const facts = await fetchFleetFacts(`${hostIn(address)}:${fleet.ports.join}`, folder.secret('ca')).catch(
+  const rejection = (reason: string) => new Error(`cannot use ${address} for ${node}: ${reason}`);
+  const facts = await fetchFleetFacts(`${hostIn(address)}:${fleet.ports.join}`, directory.secret('ca')).catch(
     (error: Error) => {
-      throw refusal(`${error.message}. Check the address, and run \`${commandLine('change-address')}\` there first`);
+      throw rejection(`${error.message}. Check the address, and run \`${commandLine('change-address')}\` there first`);
     },
   );
   const theirs = facts.fleet;
-  if (theirs.machine !== node) throw refusal(`the node at that address is ${theirs.machine}`);
+  if (theirs.machine !== node) throw rejection(`the node at that address is ${theirs.machine}`);
   if (localControlPlaneNode(theirs)?.address !== address)
-    throw refusal(`it has not moved yet. Run \`${commandLine('change-address', [address])}\` there first`);
-  if (eraOf(theirs) < eraOf(fleet)) throw refusal('the cluster was restored or recovered without that node');
-  const isControl = localControlPlaneNode(fleet) !== undefined;
-  if (isControl && (eraOf(theirs) > eraOf(fleet) || !controlPlaneOf(fleet).names.includes(node)))
-    throw refusal(`the two nodes no longer share a control plane. Run \`${commandLine('reset')}\` here and join again`);
+    throw rejection(`it has not moved yet. Run \`${commandLine('change-address', [address])}\` there first`);
+  if (eraOf(theirs) < eraOf(fleet)) throw rejection('the cluster was restored or recovered without that node');
+  const isControlPlane = localControlPlaneNode(fleet) !== undefined;
+  if (isControlPlane && (eraOf(theirs) > eraOf(fleet) || !controlPlaneOf(fleet).names.includes(node)))
+    throw rejection(
+      `the two nodes no longer share a control plane. Run \`${commandLine('reset')}\` here and join again`,
+    );
   const write = () =>
-    isControl ? folder.write(withAddress(folder.read(), node, address)) : void applyFleetFacts(folder, facts);
+    isControlPlane
+      ? directory.write(withAddress(directory.read(), node, address))
+      : void applyFleetFacts(directory, facts);
   if (describeLostAddress(fleet) === undefined) {
-    await restartMachine(folder, progress, write);
+    await restartMachine(directory, progress, write);
     return progress.say(`${fleet.machine} now reaches ${node} at ${address}.`);
   }
   write();

@@ -16,17 +16,17 @@ const RETRY_MS = 500;
 
 /** Uses the first working API server among `hosts`. Idempotent. Throws one line on failure. */
 export async function publishAddress(
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   address: string,
   hosts: readonly string[],
   clock: Clock,
 ): Promise<void> {
-  const { machine } = folder.read();
-  const own = folder.readMachines().find(({ name }) => name === machine);
+  const { machine } = directory.read();
+  const own = directory.readMachines().find(({ name }) => name === machine);
   const endMs = clock.monotonic() + DEADLINE_MS;
   for (let attempt = 0; ; attempt++) {
     const host = hosts[attempt % hosts.length]!;
-    const result = await withRecordsAt(host, folder, (records) => update(records, own, address)).catch(
+    const result = await withRecordsAt(host, directory, (records) => update(records, own, address)).catch(
       (error: Error) => error,
     );
     if (result === true) return;
@@ -53,12 +53,12 @@ async function update(records: FleetRecords, own: MachineRecord | undefined, add
 
 async function withRecordsAt<T>(
   host: string,
-  folder: FleetDirectory,
+  dir: FleetDirectory,
   work: (records: FleetRecords) => Promise<T>,
 ): Promise<T> {
-  const server = `server: https://${hostIn(host)}:${folder.read().ports.api}`;
-  const text = readFileSync(folder.kubeconfig, 'utf8').replace(/server: https:\S+/, server);
-  const directory = mkdtempSync(`${folder.kubeconfig}.`);
+  const server = `server: https://${hostIn(host)}:${dir.read().ports.api}`;
+  const text = readFileSync(dir.kubeconfig, 'utf8').replace(/server: https:\S+/, server);
+  const directory = mkdtempSync(`${dir.kubeconfig}.`);
   const kubeconfig = path.join(directory, 'config');
   let client: ClusterClient | undefined;
   try {

@@ -30,13 +30,13 @@ export interface RecoverOptions {
 
 export async function recoverStore({ fleet: file, yes, address: given }: RecoverOptions): Promise<string> {
   const progress = new Progress();
-  const folder = new FleetDirectory(file);
-  const fleet = folder.read();
+  const directory = new FleetDirectory(file);
+  const fleet = directory.read();
   const answers = localControlPlaneNode(fleet)
-    ? await queryPeers(fleet, folder.secret('ca'))
+    ? await queryPeers(fleet, directory.secret('ca'))
     : new Map<string, Fleet>();
-  const why = findRecoveryBlocker(fleet, answers);
-  if (why !== undefined) throw new Error(why);
+  const problem = findRecoveryBlocker(fleet, answers);
+  if (problem !== undefined) throw new Error(problem);
   const isMoved = describeLostAddress(fleet) !== undefined;
   if (isMoved && given === undefined)
     throw new Error(
@@ -47,7 +47,7 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
   const lost = others.filter((name) => !answers.has(name));
   // etcd cannot start without the node's address, and only etcd knows which copy was the newest.
   const isViewLost = isMoved && hasFailoverManagers(fleet);
-  const copy = await inspectLocalCopy(fleet, folder, hasFailoverManagers(fleet) && !isViewLost);
+  const copy = await inspectLocalCopy(fleet, directory, hasFailoverManagers(fleet) && !isViewLost);
   const missing = isViewLost
     ? `The last write to the copy on ${fleet.machine} was at ${copy.lastWrite.toISOString()}: later writes on other nodes are lost`
     : describeDataLoss(copy);
@@ -61,22 +61,23 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
       return '';
     }
   }
-  await restartMachine(folder, progress, () =>
-    becomeOnlyControlPlaneNode(withOwnAddress(fleet, { address }, interfaceOf(address)), folder),
+  await restartMachine(directory, progress, () =>
+    becomeOnlyControlPlaneNode(withOwnAddress(fleet, { address }, interfaceOf(address)), directory),
   );
   const follow = commandLine('change-address', [address, '--node', fleet.machine]);
   const workers = address === localControlPlaneNode(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
-  return `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${folder.kubeconfig}\n\n${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`;
+  return `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${directory.kubeconfig}\n\n${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`;
 }
 
-async function inspectLocalCopy(fleet: Fleet, folder: FleetDirectory, hasView: boolean) {
-  const query = (...args: readonly string[]) => runRedisCommand(folder, '127.0.0.1', args).then((text) => text.trim());
+async function inspectLocalCopy(fleet: Fleet, directory: FleetDirectory, hasView: boolean) {
+  const query = (...args: readonly string[]) =>
+    runRedisCommand(directory, '127.0.0.1', args).then((text) => text.trim());
   if (Number(await query('DBSIZE')) === 0)
     throw new Error(
       `the store on ${fleet.machine} is empty: restore a backup with \`${commandLine('restore', ['FILE'])}\``,
     );
   const mark = await query('GET', MARK_KEY);
-  const view = hasView ? await createEtcdRegister(toFleetSource(folder), new SystemClock()).lastKnown() : undefined;
+  const view = hasView ? await createEtcdRegister(toFleetSource(directory), new SystemClock()).lastKnown() : undefined;
   const files = path.join(fleet.data, 'redis', 'appendonlydir');
   const times = readdirSync(files).map((name) => statSync(path.join(files, name)).mtimeMs);
   return {
@@ -91,13 +92,13 @@ async function inspectLocalCopy(fleet: Fleet, folder: FleetDirectory, hasView: b
  * Assigns a new cluster ID, which excludes the old etcd members, and a new era, from which the old nodes detect that
  * they are no longer members.
  */
-function becomeOnlyControlPlaneNode(fleet: Fleet, folder: FleetDirectory): void {
+function becomeOnlyControlPlaneNode(fleet: Fleet, directory: FleetDirectory): void {
   rmSync(path.join(fleet.data, 'voter'), { recursive: true, force: true });
   const { name, address } = localControlPlaneNode(fleet)!;
-  const machines = folder.readMachines().filter((one) => one.address === undefined || one.name === name);
-  folder.writeMachines(machines.map((one) => (one.name === name ? { ...one, address } : one)));
-  folder.isAuthoritative = true;
-  folder.write({
+  const machines = directory.readMachines().filter((one) => one.address === undefined || one.name === name);
+  directory.writeMachines(machines.map((one) => (one.name === name ? { ...one, address } : one)));
+  directory.isAuthoritative = true;
+  directory.write({
     ...fleet,
     clusterId: randomBytes(8).toString('hex'),
     era: eraOf(fleet) + 1,

@@ -56,28 +56,28 @@ async function changeClusterSettings(
   options: ChangeOptions,
 ): Promise<void> {
   const progress = new Progress();
-  const folder = new FleetDirectory(options.fleet);
-  const states = await nodeStates(folder);
+  const directory = new FleetDirectory(options.fleet);
+  const states = await nodeStates(directory);
   const all = states.flatMap(({ status }) => status?.settings ?? []);
-  const before = all.reduce((newest, one) => (isNewer(one, newest) ? one : newest), folder.readSettings());
+  const before = all.reduce((newest, one) => (isNewer(one, newest) ? one : newest), directory.readSettings());
   const values = apply(before);
   const changed = changedFlags(before, values);
   if (changed.length === 0) return progress.say('These settings are already applied.');
   await checkSettings(values, options.settings);
   assertNoProblems([
     ...changeProblems(before, values, states.length),
-    ...poolProblems(folder.read(), values.flags),
+    ...poolProblems(directory.read(), values.flags),
     ...availabilityProblems(states, changed),
   ]);
   if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
-  const next: FleetSettings = { ...values, revision: before.revision + 1, changedOn: folder.read().machine };
+  const next: FleetSettings = { ...values, revision: before.revision + 1, changedOn: directory.read().machine };
   const addressOf = (machine: string) => states.find(({ name }) => name === machine)!.address;
   const reachable = states.flatMap(({ name, status }) => (status ? name : []));
   await rollOut(reachable, before, next, {
     monotonic: () => performance.now(),
     pause,
-    push: (machine, settings) => pushSettings(folder, addressOf(machine), settings),
-    status: (machine) => fetchStatus(folder, addressOf(machine)),
+    push: (machine, settings) => pushSettings(directory, addressOf(machine), settings),
+    status: (machine) => fetchStatus(directory, addressOf(machine)),
     say: (line) => progress.say(line),
   });
   progress.say(`Changed ${changed.join(', ')} on ${reachable.join(', ')}.`);

@@ -35,10 +35,14 @@ export async function checkSettings(settings: SettingValues, typed: SettingFlags
   if (Buffer.byteLength(JSON.stringify(settings)) > SETTINGS_BYTES_MAX)
     throw new Error(`the settings and their files are larger than ${SETTINGS_BYTES_MAX} bytes`);
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-settings-'));
-  const life: ProcessContext = { ...processPorts(silentLogger, new Progress()), dataFolder: directory, cleanups: [] };
+  const context: ProcessContext = {
+    ...processPorts(silentLogger, new Progress()),
+    dataFolder: directory,
+    cleanups: [],
+  };
   try {
     await checkHost(parseAs('host', settings, directory));
-    await checkGateway(parseAs('gateway', settings, directory), life);
+    await checkGateway(parseAs('gateway', settings, directory), context);
     checkNode(parseAs('node', settings, directory));
   } catch (error) {
     let message = (error as Error).message.replace(/^error: /, '');
@@ -47,7 +51,7 @@ export async function checkSettings(settings: SettingValues, typed: SettingFlags
         message = message.split(`${directory}/${name}`).join(typed[flag]?.[index] ?? `(the stored ${flag})`);
     throw new Error(message);
   } finally {
-    await runCleanups(life.cleanups);
+    await runCleanups(context.cleanups);
     rmSync(directory, { recursive: true });
   }
 }
@@ -74,7 +78,7 @@ async function checkHost(options: HostOptions & BalancerPoolFlag): Promise<void>
     );
 }
 
-async function checkGateway(options: GatewayOptions, life: ProcessContext): Promise<void> {
+async function checkGateway(options: GatewayOptions, context: ProcessContext): Promise<void> {
   const { auditLogPath: log, apiserverCertExtraSans: names } = options;
   if (log !== undefined && (log !== path.basename(log) || !/^.+\.log$/.test(log)))
     throw new Error(
@@ -84,7 +88,7 @@ async function checkGateway(options: GatewayOptions, life: ProcessContext): Prom
     if (isIP(name) === 0 && dns1123Subdomain(name.toLowerCase().replace(/^\*\./, '')).length > 0)
       throw new Error(`--apiserver-cert-extra-sans: ${JSON.stringify(name)} is neither a DNS name nor an IP address`);
   if (options.auditWebhookBatchMaxWait !== undefined) parseBatchMaxWaitMs(options.auditWebhookBatchMaxWait);
-  await loadAccessControls({ ...options, auditLogPath: log && path.join(life.dataFolder, log) }, life);
+  await loadAccessControls({ ...options, auditLogPath: log && path.join(context.dataFolder, log) }, context);
 }
 
 function checkNode(options: NodeOptions): void {

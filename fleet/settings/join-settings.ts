@@ -31,11 +31,11 @@ export function unsupportedFlags(flags: SettingFlags, fleet: Fleet, knownFlags?:
 /** Returns why the machine cannot join with these settings, or undefined if it can. */
 export function findSettingsMismatch(
   { knownFlags, expectedSettings = {} }: JoinRequest,
-  isControl: boolean,
+  isControlPlane: boolean,
   settings: FleetSettings,
   fleet: Fleet,
 ): string | undefined {
-  const { flags } = isControl ? settings : workerSettings(settings, fleet);
+  const { flags } = isControlPlane ? settings : workerSettings(settings, fleet);
   const unsupported = unsupportedFlags(flags, fleet, Array.isArray(knownFlags) ? knownFlags : undefined);
   if (unsupported.length > 0)
     return `this version of Troupe would ignore the cluster's ${unsupported.join(', ')}: install the version that the cluster runs`;

@@ -23,8 +23,8 @@ export function changeMachineSettings(
   options: ChangeOptions,
 ): Promise<void> {
   const progress = new Progress();
-  const folder = new FleetDirectory(options.fleet);
-  const isHere = folder.read().machine === name;
+  const directory = new FleetDirectory(options.fleet);
+  const isHere = directory.read().machine === name;
   const isCheckable = (flag: string) => isHere || settingCatalog().get(flag)?.isPath === false;
   assertNoProblems(
     flags.flatMap((flag) => {
@@ -39,7 +39,7 @@ export function changeMachineSettings(
     const changed = changedFlags(before, after);
     if (changed.length === 0) return progress.say(`${name} already has these settings.`);
     await checkSettings(pickSettings(after, isCheckable));
-    const inEffect = (own: SettingValues) => withoutFiles({ ...folder.readSettings().flags, ...own.flags });
+    const inEffect = (own: SettingValues) => withoutFiles({ ...directory.readSettings().flags, ...own.flags });
     assertNoProblems(changeProblems(inEffect(before), inEffect(after), 1));
     if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
     // Update the Node first: until the record changes, a retried command still knows which labels and taints to remove.

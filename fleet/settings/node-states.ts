@@ -14,12 +14,12 @@ export interface NodeState {
 }
 
 /** The state of each control-plane node, this one first. Throws on a worker. */
-export function nodeStates(folder: FleetDirectory): Promise<readonly NodeState[]> {
-  const fleet = folder.read();
+export function nodeStates(directory: FleetDirectory): Promise<readonly NodeState[]> {
+  const fleet = directory.read();
   const own = localControlPlaneNode(fleet);
   if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
   const states = [own, ...fleet.controlMachines.filter((one) => one !== own)].map(({ name, address }) =>
-    fetchStatus(folder, address).then(
+    fetchStatus(directory, address).then(
       (status): NodeState => ({ name, address, status }),
       (error: Error) => ({ name, address, error: error.message, isOutdated: error instanceof SettingsNotServedError }),
     ),

@@ -24,31 +24,31 @@ export interface SettingsStatus {
 export class SettingsNotServedError extends Error {}
 
 /** Only control-plane nodes have the password that this is derived from. */
-export const settingsCredential = (folder: FleetDirectory): string =>
-  `Bearer ${createHmac('sha256', folder.secret('redisAdmin')).update('fleet settings').digest('hex')}`;
+export const settingsCredential = (directory: FleetDirectory): string =>
+  `Bearer ${createHmac('sha256', directory.secret('redisAdmin')).update('fleet settings').digest('hex')}`;
 
-export async function fetchStatus(folder: FleetDirectory, address: string): Promise<SettingsStatus> {
-  return (await call(folder, address, '/settings', settingsCredential(folder))) as SettingsStatus;
+export async function fetchStatus(directory: FleetDirectory, address: string): Promise<SettingsStatus> {
+  return (await call(directory, address, '/settings', settingsCredential(directory))) as SettingsStatus;
 }
 
 /** The node ignores settings that are older than its own. */
-export async function pushSettings(folder: FleetDirectory, address: string, settings: FleetSettings): Promise<void> {
-  await call(folder, address, '/settings', settingsCredential(folder), JSON.stringify(settings));
+export async function pushSettings(directory: FleetDirectory, address: string, settings: FleetSettings): Promise<void> {
+  await call(directory, address, '/settings', settingsCredential(directory), JSON.stringify(settings));
 }
 
 /** The settings of this machine's node agent. They contain no secret. */
-export async function fetchNodeSettings(folder: FleetDirectory, address: string): Promise<FleetSettings> {
-  const settings = await call(folder, address, `/settings/nodes/${folder.read().machine}`);
+export async function fetchNodeSettings(directory: FleetDirectory, address: string): Promise<FleetSettings> {
+  const settings = await call(directory, address, `/settings/nodes/${directory.read().machine}`);
   if (!isFleetSettings(settings)) throw new Error(`${address} sent invalid settings`);
   return settings;
 }
 
-function call(folder: FleetDirectory, address: string, path: string, credential?: string, body?: string) {
-  const url = `https://${hostIn(address)}:${folder.read().ports.join}${path}`;
+function call(directory: FleetDirectory, address: string, path: string, credential?: string, body?: string) {
+  const url = `https://${hostIn(address)}:${directory.read().ports.join}${path}`;
   const options = {
     method: body === undefined ? 'GET' : 'PUT',
     headers: credential === undefined ? {} : { authorization: credential },
-    ca: folder.secret('ca'),
+    ca: directory.secret('ca'),
     signal: AbortSignal.timeout(timeoutMs),
     agent: false,
   };

@@ -14,17 +14,17 @@ const digest = (text: string) => hash('sha256', text, 'buffer');
 
 export async function handleSettingsRequest(
   request: IncomingMessage,
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   follower: Pick<SettingsFollower, 'status' | 'accept'>,
 ): Promise<Answer> {
   const { method, url = '', headers } = request;
   const [, name] = /^\/settings\/nodes\/(.+)$/.exec(url) ?? [];
   if (method === 'GET' && name !== undefined) {
-    const machine = folder.readMachines().find((one) => one.name === name);
+    const machine = directory.readMachines().find((one) => one.name === name);
     if (!machine) return rejection(404, 'machine not found');
-    return [200, workerSettings(folder.readSettings(), folder.read(), machine.settings)];
+    return [200, workerSettings(directory.readSettings(), directory.read(), machine.settings)];
   }
-  if (!timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(folder))))
+  if (!timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(directory))))
     return rejection(403, 'only control-plane nodes of this cluster may read or change its settings');
   if (method === 'GET') return [200, follower.status()];
   const settings = method === 'PUT' ? await readJson(request) : undefined;

@@ -36,16 +36,16 @@ export class SettingsFollower {
 
   status(): SettingsStatus {
     const fleet = this.folder.read();
-    const told = readProcessStatus(fleet.data);
+    const processStatus = readProcessStatus(fleet.data);
     const isRestarting = this.#applying > 0;
     const roles = processRoles.filter((role) => role !== 'gateway' || servesApi(fleet));
-    const pending = roles.filter((role) => isRestarting || !told.ready.includes(role));
+    const pending = roles.filter((role) => isRestarting || !processStatus.ready.includes(role));
     return {
       settings: this.folder.readSettings(),
       era: fleet.era ?? 0,
       knownFlags: [...settingCatalog().keys()],
-      pending: Object.fromEntries(pending.map((role) => [role, told.last[role] ?? 'no output'])),
-      failed: isRestarting ? {} : (told.failed ?? {}),
+      pending: Object.fromEntries(pending.map((role) => [role, processStatus.last[role] ?? 'no output'])),
+      failed: isRestarting ? {} : (processStatus.failed ?? {}),
     };
   }
 
@@ -79,9 +79,9 @@ export class SettingsFollower {
   async #poll(): Promise<void> {
     try {
       const fleet = this.folder.read();
-      const isControl = localControlPlaneNode(fleet) !== undefined;
+      const isControlPlane = localControlPlaneNode(fleet) !== undefined;
       const others = fleet.controlMachines.filter(({ name }) => name !== fleet.machine).map(({ address }) => address);
-      if (isControl) await Promise.allSettled(others.map((address) => this.#pollPeer(address, fleet.era ?? 0)));
+      if (isControlPlane) await Promise.allSettled(others.map((address) => this.#pollPeer(address, fleet.era ?? 0)));
       else await this.#pollAsWorker(others);
     } catch (error) {
       this.life.logger.debug({ error: (error as Error).message }, 'failed to fetch the settings');

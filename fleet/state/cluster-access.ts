@@ -24,10 +24,10 @@ export async function withCluster<T>(
   { fleet, kubeconfig }: MachinesOptions,
   work: (records: FleetRecords, client: ClusterClient) => Promise<T>,
 ): Promise<T> {
-  const folder = new FleetDirectory(fleet);
-  const lostAddress = kubeconfig === undefined && folder.exists ? describeLostAddress(folder.read()) : undefined;
+  const directory = new FleetDirectory(fleet);
+  const lostAddress = kubeconfig === undefined && directory.exists ? describeLostAddress(directory.read()) : undefined;
   if (lostAddress !== undefined) throw new Error(lostAddress);
-  const own = folder.kubeconfig;
+  const own = directory.kubeconfig;
   const chosen = kubeconfig ?? (existsSync(own) ? own : undefined);
   const client = await ClusterClient.connect(chosen === undefined ? {} : { kubeconfig: chosen });
   try {

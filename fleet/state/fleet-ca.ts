@@ -30,48 +30,48 @@ export function hashCaKey(certificatePem: string): string {
 }
 
 /** Issues the certificates that are missing, due for renewal or lack an address. Returns whether any was issued. */
-export function ensureFleetCertificates(folder: FleetDirectory, fleet: Fleet, ports: Ports): boolean {
+export function ensureFleetCertificates(directory: FleetDirectory, fleet: Fleet, ports: Ports): boolean {
   const days = lifetimesOf(fleet.certificateYears);
-  const isNewCa = ensureCa(folder, days, ports);
+  const isNewCa = ensureCa(directory, days, ports);
   const names = namesOf(fleet);
-  const previousPem = storedPem(folder, 'certificate');
-  const issuer = { certificatePem: folder.secret('ca'), keyPem: folder.secret('caKey') };
+  const previousPem = storedPem(directory, 'certificate');
+  const issuer = { certificatePem: directory.secret('ca'), keyPem: directory.secret('caKey') };
   if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'leaf', days, ports.clock.now())) {
     const own = new X509Certificate(previousPem);
     const isUsable =
       own.verify(new X509Certificate(issuer.certificatePem).publicKey) &&
       // A power cut between the two writes below leaves a key that does not match the certificate.
-      own.checkPrivateKey(createPrivateKey(folder.secret('key'))) &&
+      own.checkPrivateKey(createPrivateKey(directory.secret('key'))) &&
       names.addresses.every((address) => own.checkIP(address) !== undefined);
     if (isUsable) return isNewCa;
   }
   const request = { commonName: fleet.machine, ...names, use: 'peer', previousPem } as const;
   const made = issueCertificate(request, days.leaf, ports, issuer);
-  folder.writeSecret('key', made.keyPem);
-  folder.writeSecret('certificate', made.certificatePem);
+  directory.writeSecret('key', made.keyPem);
+  directory.writeSecret('certificate', made.certificatePem);
   return true;
 }
 
 /** Whether the CA certificate or this node's certificate has expired or is not yet valid. */
-export const hasInvalidCertificate = (folder: FleetDirectory, nowMs: number): boolean =>
+export const hasInvalidCertificate = (directory: FleetDirectory, nowMs: number): boolean =>
   (['ca', 'certificate'] as const).some((name) => {
-    const pem = storedPem(folder, name);
+    const pem = storedPem(directory, name);
     return pem !== undefined && !isValidAt(validityOf(pem), nowMs);
   });
 
-function ensureCa(folder: FleetDirectory, days: Lifetimes, ports: Ports): boolean {
-  const previousPem = storedPem(folder, 'ca');
+function ensureCa(directory: FleetDirectory, days: Lifetimes, ports: Ports): boolean {
+  const previousPem = storedPem(directory, 'ca');
   if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'ca', days, ports.clock.now())) return false;
-  const keyPem = previousPem === undefined ? undefined : folder.secret('caKey');
+  const keyPem = previousPem === undefined ? undefined : directory.secret('caKey');
   const request = { commonName: 'troupe-fleet-ca', use: 'ca', keyPem, previousPem } as const;
   const made = issueCertificate(request, days.authority, ports);
-  folder.writeSecret('caKey', made.keyPem);
-  folder.writeSecret('ca', made.certificatePem);
+  directory.writeSecret('caKey', made.keyPem);
+  directory.writeSecret('ca', made.certificatePem);
   return true;
 }
 
-const storedPem = (folder: FleetDirectory, name: 'ca' | 'certificate'): string | undefined =>
-  existsSync(folder.path(name)) ? folder.secret(name) : undefined;
+const storedPem = (directory: FleetDirectory, name: 'ca' | 'certificate'): string | undefined =>
+  existsSync(directory.path(name)) ? directory.secret(name) : undefined;
 
 /** Every node's certificate includes the virtual IPs, because they can move to any node at any time. */
 function namesOf(fleet: Fleet) {

@@ -25,10 +25,10 @@ const emptyManifest: InstallManifest = { packages: [], users: [], folders: [], u
 
 export const INSTALL_MANIFEST_FILE = 'made.json';
 
-const fileIn = (folder: string): string => path.join(folder, INSTALL_MANIFEST_FILE);
+const fileIn = (directory: string): string => path.join(directory, INSTALL_MANIFEST_FILE);
 
-export function readInstallManifest(folder: string): InstallManifest | undefined {
-  return existsSync(fileIn(folder)) ? JSON.parse(readFileSync(fileIn(folder), 'utf8')) : undefined;
+export function readInstallManifest(directory: string): InstallManifest | undefined {
+  return existsSync(fileIn(directory)) ? JSON.parse(readFileSync(fileIn(directory), 'utf8')) : undefined;
 }
 
 /**
@@ -42,8 +42,8 @@ export function missingMount(made: InstallManifest | undefined, data: string): s
 }
 
 /** Merges with the existing manifest, so that whatever a failed attempt created stays listed. */
-export function updateInstallManifest(folder: string, made: InstallManifest): void {
-  const before = readInstallManifest(folder) ?? emptyManifest;
+export function updateInstallManifest(directory: string, made: InstallManifest): void {
+  const before = readInstallManifest(directory) ?? emptyManifest;
   const both = (name: Exclude<keyof InstallManifest, 'mounts'>) => [
     ...new Set([...(before[name] ?? []), ...(made[name] ?? [])]),
   ];
@@ -55,6 +55,6 @@ export function updateInstallManifest(folder: string, made: InstallManifest): vo
     existing: both('existing'),
     mounts: { ...before.mounts, ...made.mounts },
   };
-  ensureDirectory(folder, 0o755);
-  writeFileAtomicSync(fileIn(folder), `${JSON.stringify(all, undefined, 2)}\n`, 0o600);
+  ensureDirectory(directory, 0o755);
+  writeFileAtomicSync(fileIn(directory), `${JSON.stringify(all, undefined, 2)}\n`, 0o600);
 }

@@ -14,27 +14,29 @@ export interface KeyFiles {
   readonly store: string;
 }
 
-export function keyFilesOf(folder: string, role: MachineRole): KeyFiles {
-  const own = path.join(folder, 'keys', role);
+export function keyFilesOf(directory: string, role: MachineRole): KeyFiles {
+  const own = path.join(directory, 'keys', role);
   return { bus: path.join(own, 'bus.nkey'), store: path.join(own, 'store.password') };
 }
 
 /** The public keys and hashes for this machine's record. Generates any keys that are missing. */
 export function ensureProcessKeys(
-  folder: string,
-  isControl: boolean,
+  directory: string,
+  isControlPlane: boolean,
   runtime: string,
 ): Pick<MachineRecord, 'keys' | 'simulated'> {
-  return { keys: ownKeys(folder, isControl), ...(runtime === 'simulated' && { simulated: 1 }) };
+  return { keys: ownKeys(directory, isControlPlane), ...(runtime === 'simulated' && { simulated: 1 }) };
 }
 
-function ownKeys(folder: string, isControl: boolean): MachineRecord['keys'] {
-  const keys = (isControl ? controlRoles : (['agent'] as const)).map((role) => [role, keysOf(folder, role)] as const);
+function ownKeys(directory: string, isControlPlane: boolean): MachineRecord['keys'] {
+  const keys = (isControlPlane ? controlRoles : (['agent'] as const)).map(
+    (role) => [role, keysOf(directory, role)] as const,
+  );
   return Object.fromEntries(keys);
 }
 
-function keysOf(folder: string, role: MachineRole): ProcessKeys {
-  const files = keyFilesOf(folder, role);
+function keysOf(directory: string, role: MachineRole): ProcessKeys {
+  const files = keyFilesOf(directory, role);
   makePrivateDirectory(path.dirname(files.bus));
   const bus = ensureUserKey(files.bus).publicKey;
   if (role !== 'host' && role !== 'gateway') return { bus };

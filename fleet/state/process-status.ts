@@ -18,7 +18,7 @@ export interface ProcessStatus {
 export const STARTING = 'starting';
 
 /** Matches the output lines of the processes that report readiness. */
-const saying = /^(host|gateway|node): (.*\S)/;
+const statusLinePattern = /^(host|gateway|node): (.*\S)/;
 
 /** Version 0.1.0 sends no readiness notification, only this line. */
 const releasedReadyLine = / ready after /;
@@ -34,16 +34,16 @@ export class ProcessStatusFile {
 
   /** Records one line of a process's output. */
   hear(line: string): void {
-    const [, program = '', words = ''] = saying.exec(line) ?? [];
+    const [, program = '', message = ''] = statusLinePattern.exec(line) ?? [];
     if (program === '') return;
     const { ready, last, failed = {} } = this.#status;
     const others = ready.filter((name) => name !== program);
     const { [program]: _, ...failedOthers } = failed;
-    const [, error] = /^(?:troupe|error): (.*)/.exec(words) ?? [];
-    const heard = { ...last, [program]: words };
-    if (words === STARTING) this.#status = { ready: others, last, failed: failedOthers };
-    else this.#status = { ready, last: heard, failed: error === undefined ? failed : { ...failed, [program]: error } };
-    if (releasedReadyLine.test(words)) this.markReady(program);
+    const [, error] = /^(?:troupe|error): (.*)/.exec(message) ?? [];
+    const latest = { ...last, [program]: message };
+    if (message === STARTING) this.#status = { ready: others, last, failed: failedOthers };
+    else this.#status = { ready, last: latest, failed: error === undefined ? failed : { ...failed, [program]: error } };
+    if (releasedReadyLine.test(message)) this.markReady(program);
     else this.#write();
   }
 

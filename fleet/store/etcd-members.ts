@@ -16,11 +16,11 @@ interface EtcdMemberDependencies {
   readonly clock: Clock;
 }
 
-export const toFleetSource = (folder: FleetDirectory, fleet: () => Fleet = () => folder.read()): FleetSource => ({
+export const toFleetSource = (directory: FleetDirectory, fleet: () => Fleet = () => directory.read()): FleetSource => ({
   get fleet() {
     return fleet();
   },
-  secret: (name) => folder.secret(name),
+  secret: (name) => directory.secret(name),
 });
 
 /**

@@ -6,17 +6,21 @@ import type { FleetDirectory } from '../state/fleet-directory.js';
 const run = promisify(execFile);
 
 /** Returns redis-cli's output. Rejects with a one-line message. */
-export async function runRedisCommand(folder: FleetDirectory, host: string, args: readonly string[]): Promise<string> {
-  const { redis } = folder.read().ports;
-  const connection = ['-h', host, '-p', String(redis), '--tls', '--cacert', folder.path('ca')];
-  const options = { env: { ...process.env, REDISCLI_AUTH: folder.secret('redisAdmin') } };
+export async function runRedisCommand(
+  directory: FleetDirectory,
+  host: string,
+  args: readonly string[],
+): Promise<string> {
+  const { redis } = directory.read().ports;
+  const connection = ['-h', host, '-p', String(redis), '--tls', '--cacert', directory.path('ca')];
+  const options = { env: { ...process.env, REDISCLI_AUTH: directory.secret('redisAdmin') } };
   try {
     // Without -e, redis-cli exits with 0 after an error reply.
     const flags = ['-e', '--no-auth-warning', '--user', 'troupe.admin'];
     return (await run('redis-cli', [...connection, ...flags, ...args], options)).stdout;
   } catch (error) {
     const { stdout, stderr, message } = error as Error & { stdout?: string; stderr?: string };
-    const why = `${stderr ?? ''}${stdout ?? ''}`.trim().split('\n').at(-1) || message;
-    throw new Error(`Redis command failed at ${host}:${redis}: ${why}`);
+    const reason = `${stderr ?? ''}${stdout ?? ''}`.trim().split('\n').at(-1) || message;
+    throw new Error(`Redis command failed at ${host}:${redis}: ${reason}`);
   }
 }

@@ -37,17 +37,17 @@ export function storeAccess(options: StoreOptions): StoreAccess {
     assertClusterName(cluster);
     return { ...storeSettings(options), cluster };
   }
-  const folder = new FleetDirectory(options.fleet);
-  if (!folder.exists)
+  const directory = new FleetDirectory(options.fleet);
+  if (!directory.exists)
     throw new Error('this machine is not part of a fleet: specify the store with --store redis://troupe.admin@HOST');
-  const fleet = folder.read();
+  const fleet = directory.read();
   if (!localControlPlaneNode(fleet))
     throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   return {
     url: `rediss://${hostIn(adminStoreHost(fleet))}:${fleet.ports.redis}`,
     username: 'troupe.admin',
-    password: folder.secret('redisAdmin'),
-    ca: folder.secret('ca'),
+    password: directory.secret('redisAdmin'),
+    ca: directory.secret('ca'),
     cluster: fleet.cluster,
     fleet,
   };

@@ -21,18 +21,22 @@ interface Ports {
  * Resolves once a change has been written to the directory; rejects when `signal` aborts. All control-plane nodes are
  * watched, because any one of them may be down or out of date.
  */
-export async function nextControlPlaneChange(folder: FleetDirectory, ports: Ports, signal: AbortSignal): Promise<void> {
+export async function nextControlPlaneChange(
+  directory: FleetDirectory,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<void> {
   await sleep(ports.clock, PAUSE_MS, signal);
-  const { controlMachines, ports: numbers } = folder.read();
+  const { controlMachines, ports: numbers } = directory.read();
   const done = new AbortController();
   const either = AbortSignal.any([signal, done.signal]);
   const addresses = controlMachines.map(({ address }) => `${hostIn(address)}:${numbers.join}`);
-  await Promise.race(addresses.map((place) => watch(place, folder, ports, either))).finally(() => done.abort());
+  await Promise.race(addresses.map((address) => watch(address, directory, ports, either))).finally(() => done.abort());
 }
 
 async function watch(
   place: string,
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   { clock, logger }: Ports,
   signal: AbortSignal,
 ): Promise<void> {
@@ -42,10 +46,10 @@ async function watch(
     const startMs = clock.monotonic();
     const before = tag;
     try {
-      const facts = await fetchFleetFacts(place, folder.secret('ca'), { tag, waitMs: FACTS_WAIT_MS, signal });
+      const facts = await fetchFleetFacts(place, directory.secret('ca'), { tag, waitMs: FACTS_WAIT_MS, signal });
       signal.throwIfAborted();
-      const take = isOutdated(facts.fleet, folder.read()) ? applyCaCertificate : applyFleetFacts;
-      if (take(folder, facts, clock.now())) return;
+      const take = isOutdated(facts.fleet, directory.read()) ? applyCaCertificate : applyFleetFacts;
+      if (take(directory, facts, clock.now())) return;
       [tag, isFailing] = [tagOf(facts), false];
     } catch (error) {
       signal.throwIfAborted();

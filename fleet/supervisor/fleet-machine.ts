@@ -80,7 +80,7 @@ export class FleetMachine {
     if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = life;
     const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
-    const records = <T>(work: (kept: FleetRecords) => Promise<T>) => this.#withRecords(work);
+    const records = <T>(work: (stored: FleetRecords) => Promise<T>) => this.#withRecords(work);
     this.#joinServer = new JoinServer({ folder, fleet: () => this.#fleet, records, joined, settings, clock, logger });
     await this.#joinServer.start();
     life.cleanups.push(() => this.#joinServer?.stop());
@@ -91,9 +91,9 @@ export class FleetMachine {
   /** Reconciles certificates, files and processes with the current fleet state. */
   #reconcile(): Promise<void> {
     return this.#enqueue(async () => {
-      const isControl = localControlPlaneNode(this.#fleet) !== undefined;
-      const wasInvalid = isControl && hasInvalidCertificate(this.folder, this.life.clock.now());
-      if (isControl && ensureFleetCertificates(this.folder, this.#fleet, this.life))
+      const isControlPlane = localControlPlaneNode(this.#fleet) !== undefined;
+      const wasInvalid = isControlPlane && hasInvalidCertificate(this.folder, this.life.clock.now());
+      if (isControlPlane && ensureFleetCertificates(this.folder, this.#fleet, this.life))
         this.#joinServer?.reloadCertificate();
       this.#joinServer?.feed.notify();
       if (wasInvalid) {
@@ -121,8 +121,8 @@ export class FleetMachine {
       const by = findExcludingPeer(this.#fleet, answers);
       if (by === undefined || this.#isExcluded) return;
       this.#isExcluded = true;
-      const remedy = 'no processes will run here until you run `troupe reset` and `troupe join`';
-      this.life.progress.say(`${by} reports that this node is no longer part of the cluster: ${remedy}`);
+      const fix = 'no processes will run here until you run `troupe reset` and `troupe join`';
+      this.life.progress.say(`${by} reports that this node is no longer part of the cluster: ${fix}`);
       this.#reconcile().catch(() => {}); // Already logged.
     });
   }

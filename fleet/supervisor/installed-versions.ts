@@ -95,10 +95,10 @@ export class InstalledVersions {
  * Makes the files world-readable regardless of the umask, because hosts and gateways run as separate users. The Node
  * binary is skipped, since it may be a hard link to the installed file.
  */
-function makeWorldReadable(folder: string): void {
-  chmodSync(folder, 0o755);
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const name = path.join(folder, entry.name);
+function makeWorldReadable(directory: string): void {
+  chmodSync(directory, 0o755);
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const name = path.join(directory, entry.name);
     if (entry.isDirectory()) makeWorldReadable(name);
     else if (entry.name !== 'node') chmodSync(name, 0o644);
   }
@@ -118,12 +118,12 @@ function copyBundle(from: string, to: string): void {
 }
 
 /** Finds the bundle's chunks by following imports from the entry points. */
-function chunksOf(folder: string): ReadonlySet<string> {
+function chunksOf(directory: string): ReadonlySet<string> {
   const found = new Set(entries);
   for (const name of found) {
-    const text = readFileSync(path.join(folder, name), 'utf8');
+    const text = readFileSync(path.join(directory, name), 'utf8');
     for (const [, other = ''] of text.matchAll(/["']\.\/([\w.-]+\.js)["']/g))
-      if (existsSync(path.join(folder, other))) found.add(other);
+      if (existsSync(path.join(directory, other))) found.add(other);
   }
   return found;
 }

@@ -12,23 +12,23 @@ import type { FleetFacts } from '../join/join-messages.js';
 import { hostIn } from '../state/url-host.js';
 
 /** Stores on a worker what an authenticated control-plane node has reported. Returns whether anything changed. */
-export function applyFleetFacts(folder: FleetDirectory, facts: FleetFacts, nowMs = Date.now()): boolean {
-  const fleet = folder.read();
+export function applyFleetFacts(directory: FleetDirectory, facts: FleetFacts, nowMs = Date.now()): boolean {
+  const fleet = directory.read();
   const { controlMachines, storeAddress, apiAddress, era, revision } = facts.fleet;
   const next: Fleet = { ...fleet, controlMachines, storeAddress, apiAddress, era, revision };
   const isChanged = JSON.stringify(next) !== JSON.stringify(fleet);
-  if (isChanged) folder.write(next);
-  return applyCaCertificate(folder, facts, nowMs) || isChanged;
+  if (isChanged) directory.write(next);
+  return applyCaCertificate(directory, facts, nowMs) || isChanged;
 }
 
 /**
  * Stores the reported CA certificate if it is valid and the stored one is not, or expires earlier. Each control-plane
  * node renews its own copy with the same key, so a mere difference is no reason to restart the agent.
  */
-export function applyCaCertificate(folder: FleetDirectory, { authorityPem }: FleetFacts, nowMs: number): boolean {
-  const [ours, theirs] = [validityOf(folder.secret('ca')), validityOf(authorityPem)];
+export function applyCaCertificate(directory: FleetDirectory, { authorityPem }: FleetFacts, nowMs: number): boolean {
+  const [ours, theirs] = [validityOf(directory.secret('ca')), validityOf(authorityPem)];
   const isBetter = isValidAt(theirs, nowMs) && (!isValidAt(ours, nowMs) || theirs.notAfterMs > ours.notAfterMs);
-  if (isBetter) folder.writeSecret('ca', authorityPem);
+  if (isBetter) directory.writeSecret('ca', authorityPem);
   return isBetter;
 }
 

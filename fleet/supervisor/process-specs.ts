@@ -37,22 +37,22 @@ const memoryShare = 4;
 
 /** Throws if one of the machine's key or certificate files is missing. */
 export function buildProcessSpecs(
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   fleet: Fleet,
   machines: readonly MachineRecord[],
   runtime: string | undefined,
 ): ProcessSpec[] {
-  const settings = settingsInEffect(folder, fleet, machines);
-  const troupe = (role: TroupeRole, more: readonly string[]) => troupeSpec(folder, fleet, role, more, settings);
+  const settings = settingsInEffect(directory, fleet, machines);
+  const troupe = (role: TroupeRole, more: readonly string[]) => troupeSpec(directory, fleet, role, more, settings);
   const agentFlags = [...(runtime ? ['--runtime', runtime] : []), '--yes'];
   if (!localControlPlaneNode(fleet)) return [troupe('agent', agentFlags)];
   const api = ['--api', `0.0.0.0:${fleet.ports.api}`];
   const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
   const durability = hasFailoverManagers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
   return [
-    redisSpec(folder, fleet, machines),
-    natsSpec(folder, fleet, machines),
-    ...(hasFailoverManagers(fleet) ? [etcdSpec(folder, fleet), failoverManagerSpec(folder, fleet)] : []),
+    redisSpec(directory, fleet, machines),
+    natsSpec(directory, fleet, machines),
+    ...(hasFailoverManagers(fleet) ? [etcdSpec(directory, fleet), failoverManagerSpec(directory, fleet)] : []),
     troupe('host', [...durability, ...years]),
     ...(servesApi(fleet) ? [troupe('gateway', [...api, ...years])] : []),
     troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
@@ -61,11 +61,11 @@ export function buildProcessSpecs(
 
 /** The cluster's settings, overridden by this machine's own. */
 export function settingsInEffect(
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   fleet: Fleet,
   machines: readonly MachineRecord[],
 ): SettingValues {
-  const cluster = folder.readSettings();
+  const cluster = directory.readSettings();
   const own = localControlPlaneNode(fleet)
     ? machines.find(({ name }) => name === fleet.machine)?.settings
     : cluster.machineFlags;
@@ -73,9 +73,9 @@ export function settingsInEffect(
 }
 
 /** The `--encryption-config` file that this machine's host reads, or undefined if the store is not encrypted. */
-export function encryptionConfigOf(folder: FleetDirectory): string | undefined {
-  const name = folder.readSettings().flags['--encryption-config']?.at(-1);
-  return name && path.resolve(folder.read().data, 'host', name);
+export function encryptionConfigOf(directory: FleetDirectory): string | undefined {
+  const name = directory.readSettings().flags['--encryption-config']?.at(-1);
+  return name && path.resolve(directory.read().data, 'host', name);
 }
 
 /** Adds the API's virtual IP to the names in its certificate. */
@@ -84,23 +84,23 @@ function withApiAddress({ flags, files }: SettingValues, { apiAddress }: Fleet):
   return { flags: names.length > 0 ? { ...flags, [EXTRA_NAMES]: names } : flags, files };
 }
 
-function natsSpec(folder: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec {
+function natsSpec(directory: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec {
   const own = path.join(fleet.data, 'nats');
   return {
     name: 'nats',
     command: findExecutable('nats-server') ?? 'nats-server',
     args: ['--config', path.join(own, 'nats.conf')],
     user: serviceUsers.nats,
-    files: { ...certificateFiles(folder), 'nats.conf': natsConfig(fleet, machines, own) },
+    files: { ...certificateFiles(directory), 'nats.conf': natsConfig(fleet, machines, own) },
     reload: 'SIGHUP',
     stopSignal: 'SIGUSR2', // Lame duck mode: clients move to other servers gradually.
   };
 }
 
-function redisSpec(folder: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec {
+function redisSpec(directory: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec {
   const own = path.join(fleet.data, 'redis');
-  const passwords = { admin: folder.secret('redisAdmin'), replica: folder.secret('redisReplica') };
-  const place = { folder: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
+  const passwords = { admin: directory.secret('redisAdmin'), replica: directory.secret('redisReplica') };
+  const location = { folder: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
   const redisCli = `redis-cli --no-auth-warning --user troupe.admin --tls --cacert ${own}/${tlsFiles.ca} -p ${fleet.ports.redis}`;
   // Applies the failover settings to a server that was started before the cluster became highly available.
   const changes = Object.entries(redisSettings).filter(([name]) => /^(repl|min)-/.test(name));
@@ -112,19 +112,19 @@ function redisSpec(folder: FleetDirectory, fleet: Fleet, machines: readonly Mach
     args: [path.join(own, 'redis.conf')],
     user: serviceUsers.redis,
     files: {
-      ...certificateFiles(folder),
-      'redis.conf': redisConfig(fleet, place, passwords),
+      ...certificateFiles(directory),
+      'redis.conf': redisConfig(fleet, location, passwords),
       'users.acl': redisUsers(fleet, machines, passwords),
     },
     reload: [
       'sh',
       '-c',
-      `printf '${reloadCommands}\\n' | REDISCLI_AUTH=$(cat '${folder.path('redisAdmin')}') ${redisCli}`,
+      `printf '${reloadCommands}\\n' | REDISCLI_AUTH=$(cat '${directory.path('redisAdmin')}') ${redisCli}`,
     ],
   };
 }
 
-function etcdSpec(folder: FleetDirectory, fleet: Fleet): ProcessSpec {
+function etcdSpec(directory: FleetDirectory, fleet: Fleet): ProcessSpec {
   const own = path.join(fleet.data, 'voter');
   const tls = {
     ca: path.join(own, tlsFiles.ca),
@@ -137,7 +137,7 @@ function etcdSpec(folder: FleetDirectory, fleet: Fleet): ProcessSpec {
     args: ['--config-file', path.join(own, 'voter.json')],
     user: serviceUsers.voter,
     files: {
-      ...certificateFiles(folder),
+      ...certificateFiles(directory),
       'voter.json': etcdConfig(fleet, { data: path.join(own, 'etcd'), tls }),
     },
     // etcd rereads its certificate for each connection and learns of membership changes from its peers.
@@ -146,7 +146,7 @@ function etcdSpec(folder: FleetDirectory, fleet: Fleet): ProcessSpec {
 }
 
 /** Runs as root, because it adds the virtual IPs to this machine. */
-const failoverManagerSpec = (folder: FleetDirectory, { data }: Fleet): ProcessSpec => ({
+const failoverManagerSpec = (directory: FleetDirectory, { data }: Fleet): ProcessSpec => ({
   name: 'keeper',
   command: process.execPath,
   args: [
@@ -154,24 +154,24 @@ const failoverManagerSpec = (folder: FleetDirectory, { data }: Fleet): ProcessSp
     process.argv[1]!,
     'keeper',
     '--fleet',
-    path.resolve(folder.file),
+    path.resolve(directory.file),
     '--data',
     path.join(data, 'keeper'),
   ],
   // It reads the machine's certificates only at startup. Listing them here restarts it when they change.
-  files: certificateFiles(folder),
+  files: certificateFiles(directory),
 });
 
-const certificateFiles = (folder: FleetDirectory): Readonly<Record<string, string>> => ({
-  [tlsFiles.ca]: `${folder.secret('ca')}\n`,
-  [tlsFiles.certificate]: `${folder.secret('certificate')}\n`,
-  [tlsFiles.key]: `${folder.secret('key')}\n`,
+const certificateFiles = (directory: FleetDirectory): Readonly<Record<string, string>> => ({
+  [tlsFiles.ca]: `${directory.secret('ca')}\n`,
+  [tlsFiles.certificate]: `${directory.secret('certificate')}\n`,
+  [tlsFiles.key]: `${directory.secret('key')}\n`,
 });
 
 type TroupeRole = Exclude<MachineRole, 'operator'>;
 
 function troupeSpec(
-  folder: FleetDirectory,
+  directory: FleetDirectory,
   fleet: Fleet,
   role: TroupeRole,
   more: readonly string[],
@@ -179,15 +179,15 @@ function troupeSpec(
 ): ProcessSpec {
   const { cluster, machine, ports, controlMachines, data } = fleet;
   const name = role === 'agent' ? 'node' : role;
-  const place = path.join(data, name);
-  const keys = keyFilesOf(folder.directory, role);
+  const location = path.join(data, name);
+  const keys = keyFilesOf(directory.directory, role);
   // A control-plane process connects to its local NATS server and discovers the others from it, so it needs no restart
   // when nodes are added.
   const own = localControlPlaneNode(fleet);
   const servers = own ? [own] : controlMachines;
   const bus = servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`).join(',');
   const isAgent = role === 'agent';
-  const file = (short: string) => path.join(place, short);
+  const file = (short: string) => path.join(location, short);
   const toStore = {
     store: `rediss://${cluster}.${role}.${machine}@${hostIn(storeHost(fleet))}:${ports.redis}`,
     'store-password-file': file('store.password'),
@@ -196,13 +196,13 @@ function troupeSpec(
   const flags = {
     cluster,
     name: machine,
-    data: place,
+    data: location,
     bus,
     'bus-nkey-file': file('bus.nkey'),
     'ca-file': file(tlsFiles.ca),
     ...(isAgent ? {} : toStore),
   };
-  const settings = processSettings(withApiAddress(all, fleet), name, place);
+  const settings = processSettings(withApiAddress(all, fleet), name, location);
   const flagArgs = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
   return {
     name,
@@ -210,7 +210,7 @@ function troupeSpec(
     args: [...process.execArgv, process.argv[1]!, name, ...flagArgs, ...more, ...settings.args],
     ...(isAgent ? {} : { user: serviceUsers[role] }),
     files: {
-      [tlsFiles.ca]: `${folder.secret('ca')}\n`,
+      [tlsFiles.ca]: `${directory.secret('ca')}\n`,
       'bus.nkey': readFileSync(keys.bus, 'utf8'),
       ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
       ...settings.files,

@@ -21,9 +21,9 @@ export interface RunOptions {
 }
 
 export function run({ fleet, runtime }: RunOptions): Promise<void> {
-  const folder = new FleetDirectory(fleet);
-  const { data, machine, cluster } = folder.read();
-  const mount = missingMount(readInstallManifest(folder.directory), data);
+  const directory = new FleetDirectory(fleet);
+  const { data, machine, cluster } = directory.read();
+  const mount = missingMount(readInstallManifest(directory.directory), data);
   // Otherwise the cluster would start with an empty store on the wrong disk.
   if (mount !== undefined)
     throw new Error(`the data directory ${data} is empty because ${mount} is not mounted: mount it`);
@@ -34,18 +34,18 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
   const own = path.join(data, 'machine');
   const other = runningCluster(own);
   if (other) throw new Error(`Troupe is already running on this machine (process ${other.pid})`);
-  return runUntilSignal('machine', own, async (life) => {
+  return runUntilSignal('machine', own, async (context) => {
     writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
-    life.cleanups.push(() => removeRunFile(own));
+    context.cleanups.push(() => removeRunFile(own));
     keepOutputRotated([path.join(data, 'run.log')]);
-    const told = new ProcessStatusFile(data);
+    const statusFile = new ProcessStatusFile(data);
     const say = (line: string) => {
-      told.hear(line);
-      life.progress.say(line);
+      statusFile.hear(line);
+      context.progress.say(line);
     };
-    const launcher = new ProcessLauncher(data, say, (name) => told.markReady(name));
-    const supervisor = new Supervisor({ launcher, clock: life.clock, say });
-    await new FleetMachine(folder, supervisor, runtime, life).start();
-    life.progress.say(`Started the processes of ${machine} in cluster ${cluster}.`);
+    const launcher = new ProcessLauncher(data, say, (name) => statusFile.markReady(name));
+    const supervisor = new Supervisor({ launcher, clock: context.clock, say });
+    await new FleetMachine(directory, supervisor, runtime, context).start();
+    context.progress.say(`Started the processes of ${machine} in cluster ${cluster}.`);
   });
 }

@@ -27,14 +27,14 @@ const membersOf = (machines: readonly MachineRecord[]): readonly KnownMember[] =
   );
 
 /**
- * `folder` contains the server's certificate. NATS can reload its routes but cannot start listening for them at run
+ * `directory` contains the server's certificate. NATS can reload its routes but cannot start listening for them at run
  * time, so even a single node listens from the start.
  */
-export function natsConfig(fleet: Fleet, machines: readonly MachineRecord[], folder: string): string {
+export function natsConfig(fleet: Fleet, machines: readonly MachineRecord[], directory: string): string {
   const { ports, cluster, controlMachines } = fleet;
   const address = localControlPlaneNode(fleet)?.address ?? '127.0.0.1';
   const tls = (more = '') =>
-    `tls { ca_file: "${folder}/${tlsFiles.ca}", cert_file: "${folder}/${tlsFiles.certificate}", key_file: "${folder}/${tlsFiles.key}"${more} }`;
+    `tls { ca_file: "${directory}/${tlsFiles.ca}", cert_file: "${directory}/${tlsFiles.certificate}", key_file: "${directory}/${tlsFiles.key}"${more} }`;
   const members = new Map(membersOf(machines).map((member) => [memberId(member), member]));
   const account = natsAccount(cluster, { members: [...members.values()], allowChaos: false }, (member) => {
     return members.get(memberId(member))!.busKey;

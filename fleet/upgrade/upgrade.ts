@@ -28,8 +28,8 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
       '--store applies only to `finish` and `status`: upgrade a manually installed cluster by restarting its processes',
     );
   const progress = new Progress();
-  const folder = new FleetDirectory(options.fleet);
-  const fleet = folder.read();
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.read();
   const versions = new InstalledVersions(fleet.data);
   const { selection } = versions;
   const to = isBack ? selection?.before : versions.installRunningVersion();
@@ -37,7 +37,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
   const from = selection.current;
   if (to === from) return progress.say(`${fleet.machine} already runs ${from}.`);
-  const { flags } = settingsInEffect(folder, fleet, localControlPlaneNode(fleet) ? folder.readMachines() : []);
+  const { flags } = settingsInEffect(directory, fleet, localControlPlaneNode(fleet) ? directory.readMachines() : []);
   const unknown = unsupportedFlags(flags, fleet, versions.knownFlagsOf(to));
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));
@@ -49,8 +49,8 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   if (localControlPlaneNode(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
   if (localControlPlaneNode(fleet) && hasFailoverManagers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {
-    await restartMachine(folder, progress, choose);
-    await returnToService(fleet, folder, options);
+    await restartMachine(directory, progress, choose);
+    await returnToService(fleet, directory, options);
   };
   try {
     await run(() => versions.select(to));
@@ -72,17 +72,17 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
 async function assertSupportsFormat(name: string, its: Release, options: UpgradeOptions): Promise<void> {
   const format = await withFormat(storeAccess(options), (store) => store.inUse()).catch(() => undefined);
   if (format === undefined) return;
-  const why =
+  const reason =
     format > its.format
       ? `uses storage format ${format}, but version ${name} supports formats only up to ${its.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`
       : findFormatMismatch(format, its);
-  if (why !== undefined) throw new Error(`no changes were made: the cluster ${why}`);
+  if (reason !== undefined) throw new Error(`no changes were made: the cluster ${reason}`);
 }
 
 /** Waits until this node has caught up and serves the API again, so that the next one can be upgraded. */
-async function returnToService(fleet: Fleet, folder: FleetDirectory, options: UpgradeOptions): Promise<void> {
+async function returnToService(fleet: Fleet, directory: FleetDirectory, options: UpgradeOptions): Promise<void> {
   if (!localControlPlaneNode(fleet) || !hasFailoverManagers(fleet)) return;
-  await waitForReplication(fleet.machine, folder);
+  await waitForReplication(fleet.machine, directory);
   await withCluster(options, (records) => setLeaving(fleet.machine, false, records));
   await waitUntilReady(fleet.data, ['gateway']);
 }

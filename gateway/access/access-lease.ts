@@ -14,7 +14,7 @@ const LEASE_MS = 100;
  * The longest that a request waits for a renewal before it is authorized from the cached data. This keeps cached
  * objects readable while the store is unavailable.
  */
-const PATIENCE_MS = 1_000;
+const TIMEOUT_MS = 1_000;
 
 const TYPES = [
   ...['roles', 'clusterroles', 'rolebindings', 'clusterrolebindings'].map((plural) => `${plural}.${RBAC_GROUP}`),
@@ -43,9 +43,9 @@ export class AccessLease {
     const nowMs = this.clock.monotonic();
     const ageMs = nowMs - this.#sinceMs;
     if (ageMs < LEASE_MS / 2) return undefined;
-    const isAway = nowMs < this.#unavailableUntilMs;
-    const renewal = this.#renewalWithin(isAway ? PATIENCE_MS : LEASE_MS / 2, nowMs);
-    return ageMs < LEASE_MS || isAway ? undefined : renewal.over;
+    const isUnavailable = nowMs < this.#unavailableUntilMs;
+    const renewal = this.#renewalWithin(isUnavailable ? TIMEOUT_MS : LEASE_MS / 2, nowMs);
+    return ageMs < LEASE_MS || isUnavailable ? undefined : renewal.over;
   }
 
   /** Resolves when all leases that began before the call have expired. */
@@ -62,10 +62,10 @@ export class AccessLease {
   #renew(begunMs: number): Promise<void> {
     return new Promise((resolve) => {
       const giveUp = () => {
-        if (this.#sinceMs < begunMs) this.#unavailableUntilMs = this.clock.monotonic() + 2 * PATIENCE_MS;
+        if (this.#sinceMs < begunMs) this.#unavailableUntilMs = this.clock.monotonic() + 2 * TIMEOUT_MS;
         resolve();
       };
-      const patience = this.clock.after(PATIENCE_MS, giveUp);
+      const patience = this.clock.after(TIMEOUT_MS, giveUp);
       const confirmed = () => {
         patience.cancel();
         this.#sinceMs = Math.max(this.#sinceMs, begunMs);

@@ -32,7 +32,9 @@ export class AuthorizerChain implements Authorizer {
     for (let i = first; i < this.links.length; i++) {
       const answer = this.links[i]!.authorize(attributes);
       if (answer instanceof Promise)
-        return answer.then((late) => this.#isLast(late) ?? this.#authorizeFrom(i + 1, attributes, [...soFar, late]));
+        return answer.then(
+          (resolved) => this.#isLast(resolved) ?? this.#authorizeFrom(i + 1, attributes, [...soFar, resolved]),
+        );
       const last = this.#isLast(answer);
       if (last) return last;
       soFar.push(answer);

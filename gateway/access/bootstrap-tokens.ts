@@ -25,9 +25,9 @@ export class BootstrapTokens implements TokenVerifier {
     const shown = splitBootstrapToken(token);
     if (!shown) return undefined;
     const entry = (await this.caches.of('secrets')).get(shown.key);
-    const kept = entry && bootstrapTokenOf(entry.key, entry.object);
-    if (!kept?.groups || !kept.authenticates || kept.expiresAtMs <= this.clock.now()) return undefined;
-    if (!timingSafeEqual(digest(kept.secret), digest(shown.secret))) return undefined;
-    return authenticated({ name: `system:bootstrap:${kept.id}`, groups: kept.groups });
+    const stored = entry && bootstrapTokenOf(entry.key, entry.object);
+    if (!stored?.groups || !stored.authenticates || stored.expiresAtMs <= this.clock.now()) return undefined;
+    if (!timingSafeEqual(digest(stored.secret), digest(shown.secret))) return undefined;
+    return authenticated({ name: `system:bootstrap:${stored.id}`, groups: stored.groups });
   }
 }

@@ -61,9 +61,9 @@ function addressBytes(address: string): Buffer {
   if (!address.includes(':')) return Buffer.from(address.split('.').map(Number));
   const [head = '', tail] = address.split('%', 1)[0]!.split('::');
   const groups = (text: string) => (text === '' ? [] : text.split(':').flatMap(groupBytes));
-  const front = groups(head);
+  const leading = groups(head);
   const back = tail === undefined ? [] : groups(tail);
-  return Buffer.from([...front, ...Array.from({ length: 16 - front.length - back.length }, () => 0), ...back]);
+  return Buffer.from([...leading, ...Array.from({ length: 16 - leading.length - back.length }, () => 0), ...back]);
 }
 
 /** Encodes one group of an IPv6 address. The last group may be an IPv4 address. */

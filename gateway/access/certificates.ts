@@ -43,7 +43,7 @@ interface StoredCertificateSpec {
   /** Which lifetime applies. */
   readonly kind: 'ca' | 'leaf';
   /** Receives the stored certificate, if there is one. */
-  readonly make: (kept: CertificateAndKey | undefined) => CertificateAndKey;
+  readonly make: (stored: CertificateAndKey | undefined) => CertificateAndKey;
   readonly fits?: (certificate: X509Certificate) => boolean;
 }
 
@@ -94,12 +94,12 @@ export class Certificates {
     const { leaf } = this.#days;
     const server = await this.#ensureStored('server', {
       kind: 'leaf',
-      make: (kept) => this.#make({ commonName: 'troupe-apiserver', use: 'server', ...names }, leaf, ca, kept),
+      make: (stored) => this.#make({ commonName: 'troupe-apiserver', use: 'server', ...names }, leaf, ca, stored),
       fits: (certificate) => isIssuedBy(certificate, ca) && covers(certificate, names),
     });
     const admin = await this.#ensureStored('admin', {
       kind: 'leaf',
-      make: (kept) => this.#make(ADMIN, leaf, clientSigner(ca), kept),
+      make: (stored) => this.#make(ADMIN, leaf, clientSigner(ca), stored),
       fits: (certificate) => isIssuedBy(certificate, clientSigner(ca)),
     });
     return { ca, server, admin, renewed: () => this.ensure(names) };
@@ -110,7 +110,7 @@ export class Certificates {
     const ca = await this.#requireCa('front-proxy-ca', 'front-proxy-ca');
     const client = await this.#ensureStored('front-proxy-client', {
       kind: 'ca', // It lasts as long as its CA.
-      make: (kept) => this.#make({ commonName: FRONT_PROXY_USER, use: 'client' }, this.#days.authority, ca, kept),
+      make: (stored) => this.#make({ commonName: FRONT_PROXY_USER, use: 'client' }, this.#days.authority, ca, stored),
       fits: (certificate) => isIssuedBy(certificate, ca),
     });
     return { caPem: ca.certificatePem, ...client };
@@ -143,9 +143,9 @@ export class Certificates {
   #requireCa(name: string, commonName: string): Promise<StoredCa> {
     return this.#ensureStored(name, {
       kind: 'ca',
-      make: (kept) => ({
-        ...(kept && { ...kept, firstPem: firstPemOf(kept) }),
-        ...this.#make({ commonName, use: 'ca', keyPem: kept?.keyPem }, this.#days.authority, undefined, kept),
+      make: (stored) => ({
+        ...(stored && { ...stored, firstPem: firstPemOf(stored) }),
+        ...this.#make({ commonName, use: 'ca', keyPem: stored?.keyPem }, this.#days.authority, undefined, stored),
       }),
     });
   }
@@ -157,16 +157,16 @@ export class Certificates {
     const record = `certificates/${name}`;
     const bytes = await this.records.getRecord(record);
     if (!bytes) return readBack(await this.records.keepRecord(record, written(make(undefined))));
-    const kept = readBack(bytes);
-    const isFitting = fits(new X509Certificate(kept.certificatePem));
-    const validity = validityOf(kept.certificatePem);
-    if (isFitting && !needsRenewal(validity, kind, this.#days, this.clock.now())) return kept;
-    const made = make(kept);
+    const stored = readBack(bytes);
+    const isFitting = fits(new X509Certificate(stored.certificatePem));
+    const validity = validityOf(stored.certificatePem);
+    if (isFitting && !needsRenewal(validity, kind, this.#days, this.clock.now())) return stored;
+    const made = make(stored);
     try {
       await this.records.putRecord(record, written(made));
     } catch (error) {
       // The store is unavailable, or this process is read-only and another one renews. The next check is soon enough.
-      if (isFitting && isValidAt(validity, this.clock.now())) return kept;
+      if (isFitting && isValidAt(validity, this.clock.now())) return stored;
       throw error;
     }
     return made;

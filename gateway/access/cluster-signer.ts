@@ -16,7 +16,7 @@ const HOUR_MS = 60 * MINUTE_MS;
  * same amount, unless their lifetime is shorter than this.
  */
 const SHORT_MS = 8 * HOUR_MS;
-const LIFE_MS = { min: 10 * MINUTE_MS, max: CERTIFICATE_LIFE_MAX_MS };
+const LIFETIME_MS = { min: 10 * MINUTE_MS, max: CERTIFICATE_LIFE_MAX_MS };
 
 /** Bit positions in the key usage extension, counted from the most significant bit. */
 const KEY_USES: Readonly<Record<string, number>> = {
@@ -73,9 +73,9 @@ export class ClusterSigner {
   sign(request: RequestedCertificate, usages: readonly string[], expirationSeconds?: number): string {
     const nowMs = this.clock.now();
     if (nowMs >= this.#endMs) throw new Error("the cluster's CA has expired: restart the control plane to renew it");
-    const asked = (expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
-    const lifeMs = Math.min(Math.max(asked, LIFE_MS.min), LIFE_MS.max);
-    const endMs = nowMs + lifeMs - (lifeMs < SHORT_MS ? 0 : BACKDATED_MS);
+    const requestedMs = (expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
+    const lifetimeMs = Math.min(Math.max(requestedMs, LIFETIME_MS.min), LIFETIME_MS.max);
+    const endMs = nowMs + lifetimeMs - (lifetimeMs < SHORT_MS ? 0 : BACKDATED_MS);
     const purposes = [...new Set(usages.flatMap((usage) => PURPOSES[usage] ?? []))].map(oid);
     const names = request.names.map(({ kind, value }) => tagged(NAME_TAGS[kind], false, value));
     return signCertificate(

@@ -11,12 +11,12 @@ export function denialError({ reason }: AccessDecision, attributes: AccessAttrib
 /** The message contains text from the request, and a browser may display it. */
 const ESCAPED: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
 
-function forbiddenMessage({ user, verb, ...asked }: AccessAttributes, reason: string): string {
-  const { group, resource, subresource, namespace, path } = asked;
+function forbiddenMessage({ user, verb, ...attributes }: AccessAttributes, reason: string): string {
+  const { group, resource, subresource, namespace, path } = attributes;
   const whole = subresource ? `${resource}/${subresource}` : resource;
   const where = namespace ? `in the namespace ${quoted(namespace)}` : 'at the cluster scope';
   const what =
     path !== undefined ? `path ${quoted(path)}` : `resource ${quoted(whole)} in API group ${quoted(group)} ${where}`;
-  const why = `User ${quoted(user.name)} cannot ${verb} ${what}`.replaceAll(/[&<>]/g, (sign) => ESCAPED[sign]!);
-  return reason ? `${why}: ${reason}` : why;
+  const problem = `User ${quoted(user.name)} cannot ${verb} ${what}`.replaceAll(/[&<>]/g, (sign) => ESCAPED[sign]!);
+  return reason ? `${problem}: ${reason}` : problem;
 }

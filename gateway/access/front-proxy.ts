@@ -5,7 +5,7 @@ import type { Random } from '../../runtime/process/random.js';
 import { Certificates, type RecordStore } from './certificates.js';
 
 /** How long they are cached. They are valid for years, but another process may renew them. */
-const KEPT_MS = 24 * 3_600_000;
+const RETENTION_MS = 24 * 3_600_000;
 
 export class CachedFrontProxy implements FrontProxy {
   #cached: Promise<FrontProxyCertificates> | undefined;
@@ -21,7 +21,7 @@ export class CachedFrontProxy implements FrontProxy {
   certificates(): Promise<FrontProxyCertificates> {
     // Uses the wall clock, because setting it can invalidate the certificates.
     const now = this.clock.now();
-    if (this.#cached && now >= this.#sinceMs && now - this.#sinceMs < KEPT_MS) return this.#cached;
+    if (this.#cached && now >= this.#sinceMs && now - this.#sinceMs < RETENTION_MS) return this.#cached;
     this.#sinceMs = now;
     this.#cached = new Certificates(this.records, this.clock, this.random).frontProxy();
     this.#cached.catch(() => (this.#cached = undefined)); // The store was unavailable, so the next call tries again.

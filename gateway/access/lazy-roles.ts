@@ -19,8 +19,8 @@ export class LazyRoles implements Authorizer {
   }
 
   /** Releases the waiting requests, even if the roles could not be created. */
-  made(areThere: boolean): void {
-    this.#areLoaded = areThere;
+  made(arePresent: boolean): void {
+    this.#areLoaded = arePresent;
     this.#end();
   }
 

@@ -26,8 +26,8 @@ export function legacyClaims({ namespace, serviceAccount, secret }: TokenSubject
 
 /** Converts verified legacy claims to the current format. The token is valid only for the API's audiences, `aud`. */
 export function convertLegacyClaims(claims: JsonObject, iss: string, aud: readonly string[]): Claims {
-  const said = (name: string) => String(claims[PREFIX + name]);
-  const identity = (kind: string) => ({ name: said(`${kind}.name`), uid: said(`${kind}.uid`) });
+  const claim = (name: string) => String(claims[PREFIX + name]);
+  const identity = (kind: string) => ({ name: claim(`${kind}.name`), uid: claim(`${kind}.uid`) });
   const bound = { serviceaccount: identity('service-account'), secret: identity('secret') };
   const times = { iat: 0, nbf: 0, exp: Number.POSITIVE_INFINITY };
   return {
@@ -35,6 +35,6 @@ export function convertLegacyClaims(claims: JsonObject, iss: string, aud: readon
     aud,
     sub: String(claims['sub']),
     ...times,
-    'kubernetes.io': { namespace: said('namespace'), ...bound },
+    'kubernetes.io': { namespace: claim('namespace'), ...bound },
   };
 }

@@ -54,7 +54,7 @@ export class RequestAccess {
   /** Throws ForbiddenError, synchronously if the authorizer decides synchronously. */
   authorize(attributes: AccessAttributes, audit?: RequestAudit): void | Promise<void> {
     const decision = this.authorizer.authorize(attributes);
-    if (decision instanceof Promise) return decision.then((late) => assertAllowed(late, attributes, audit));
+    if (decision instanceof Promise) return decision.then((resolved) => assertAllowed(resolved, attributes, audit));
     assertAllowed(decision, attributes, audit);
   }
 }

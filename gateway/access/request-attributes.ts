@@ -42,6 +42,8 @@ export const pathAttributes = (user: User, method: string, path: string): Access
 
 /** Returns the attributes of a resource or non-resource request, depending on the path. */
 export function requestAttributes(user: User, method: string, path: string, queryText: string): AccessAttributes {
-  const asked = parseResourcePath(path);
-  return asked ? resourceAttributes(user, method, asked, new Query(queryText)) : pathAttributes(user, method, path);
+  const resourcePath = parseResourcePath(path);
+  return resourcePath
+    ? resourceAttributes(user, method, resourcePath, new Query(queryText))
+    : pathAttributes(user, method, path);
 }

@@ -43,7 +43,10 @@ function given(
   }
 }
 
-export function selectorRequirements(asked: { readonly fieldSelector?: string; readonly labelSelector?: string }) {
-  const [fieldSelector, labelSelector] = [given(ofFields, asked.fieldSelector), given(ofLabels, asked.labelSelector)];
+export function selectorRequirements(selectors: { readonly fieldSelector?: string; readonly labelSelector?: string }) {
+  const [fieldSelector, labelSelector] = [
+    given(ofFields, selectors.fieldSelector),
+    given(ofLabels, selectors.labelSelector),
+  ];
   return { ...(fieldSelector && { fieldSelector }), ...(labelSelector && { labelSelector }) };
 }

@@ -34,21 +34,21 @@ export interface Claims {
  * than `exp`. Times are in seconds.
  */
 export function claimsFor(
-  { namespace, serviceAccount, pod, secret, node, ...asked }: TokenSubject,
+  { namespace, serviceAccount, pod, secret, node, ...subject }: TokenSubject,
   issuedAt: number,
   jti: string,
   api: Pick<TokenIssuer, 'issuer' | 'audiences' | 'secondsMax'>,
 ): { readonly claims: Claims; readonly told: number } {
-  const { expirationSeconds = SECONDS_DEFAULT } = asked;
+  const { expirationSeconds = SECONDS_DEFAULT } = subject;
   const seconds = Math.min(expirationSeconds, api.secondsMax ?? expirationSeconds);
-  const audiences = asked.audiences?.length ? asked.audiences : [api.issuer];
+  const audiences = subject.audiences?.length ? subject.audiences : [api.issuer];
   const told = issuedAt + seconds;
-  const isUnasked =
+  const isUnrequested =
     pod !== undefined && seconds === UNASKED_SECONDS && audiences.every((name) => api.audiences.includes(name));
-  const bound = { pod, secret, node, warnafter: isUnasked ? told : undefined };
+  const bound = { pod, secret, node, warnafter: isUnrequested ? told : undefined };
   const claims = {
     aud: audiences,
-    exp: isUnasked ? issuedAt + EXTENDED_SECONDS : told,
+    exp: isUnrequested ? issuedAt + EXTENDED_SECONDS : told,
     iat: issuedAt,
     iss: api.issuer,
     jti,

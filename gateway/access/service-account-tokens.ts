@@ -15,7 +15,7 @@ import { algorithmOf, type SigningAlgorithm, type TokenRules } from './token-rul
 import type { User } from './user.js';
 
 const RECORD = 'keys/service-accounts';
-const USERS_REMEMBERED = 4096;
+const CACHED_USERS_MAX = 4096;
 /** Tolerance for clock skew. */
 const LEEWAY_SECONDS = 60;
 
@@ -84,11 +84,11 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
     records: RecordStore,
     clock: Clock,
     random: Random,
-    stillThere: BoundObjectCheck,
+    stillExists: BoundObjectCheck,
     rules?: TokenRules,
   ): Promise<ServiceAccountTokens> {
     const key = (await records.getRecord(RECORD)) ?? (await records.keepRecord(RECORD, newKey()));
-    return new ServiceAccountTokens(createPrivateKey(Buffer.from(key)), clock, random, stillThere, rules);
+    return new ServiceAccountTokens(createPrivateKey(Buffer.from(key)), clock, random, stillExists, rules);
   }
 
   issue(subject: TokenSubject): ReturnType<TokenIssuer['issue']> {
@@ -133,8 +133,8 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
       const object = bound[claim];
       // In a pod-bound token the node claim is informational, so the node need not exist.
       if (!object || (claim === 'node' && bound.pod)) continue;
-      const place = claim === 'node' ? undefined : namespace;
-      if (!(await this.stillThere(TYPES[claim], place, object.name, object.uid ?? ''))) return false;
+      const objectNamespace = claim === 'node' ? undefined : namespace;
+      if (!(await this.stillThere(TYPES[claim], objectNamespace, object.name, object.uid ?? ''))) return false;
     }
     return true;
   }
@@ -148,7 +148,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
       : (parsed.claims as unknown as Claims);
     if (!this.audiences.includes(claims.iss)) return undefined;
     const checked = { claims, user: userOf(claims) };
-    if (this.#checked.size >= USERS_REMEMBERED) this.#checked.clear();
+    if (this.#checked.size >= CACHED_USERS_MAX) this.#checked.clear();
     this.#checked.set(token, checked);
     return checked;
   }

@@ -16,7 +16,7 @@ export interface StoredCa extends CertificateAndKey {
 export const trustedPem = ({ certificatePem, next, formerPem = '' }: StoredCa): string =>
   certificatePem + (next?.certificatePem ?? formerPem);
 
-export const clientSigner = (authority: StoredCa): CertificateAndKey => authority.next ?? authority;
+export const clientSigner = (ca: StoredCa): CertificateAndKey => ca.next ?? ca;
 
 export const firstPemOf = ({ firstPem, certificatePem }: StoredCa): string => firstPem ?? certificatePem;
 

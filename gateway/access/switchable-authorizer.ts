@@ -32,11 +32,11 @@ export class SwitchableAuthorizer implements Authorizer {
   constructor(private readonly rules: Authorizer) {}
 
   /**
-   * Call before the first request. `refusals` records the requests that enforcement would deny. Idempotent. Throws
+   * Call before the first request. `rejections` records the requests that enforcement would deny. Idempotent. Throws
    * ServiceUnavailableError.
    */
-  async follow(views: Views, refusals: DenialReport): Promise<void> {
-    this.#denials = refusals;
+  async follow(views: Views, rejections: DenialReport): Promise<void> {
+    this.#denials = rejections;
     this.#switch ??= await views.of(SWITCH);
   }
 
@@ -47,7 +47,7 @@ export class SwitchableAuthorizer implements Authorizer {
 
   authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision> {
     const decision = this.rules.authorize(attributes);
-    if (decision instanceof Promise) return decision.then((late) => this.#inEffect(late, attributes));
+    if (decision instanceof Promise) return decision.then((resolved) => this.#inEffect(resolved, attributes));
     return this.#inEffect(decision, attributes);
   }
 

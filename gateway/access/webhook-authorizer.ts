@@ -64,20 +64,20 @@ export class WebhookAuthorizer implements Authorizer {
     if (known) return known;
     const { reviewVersion, timeoutMs, allowedMs, deniedMs } = this.rules;
     const apiVersion = `authorization.k8s.io/${reviewVersion}`;
-    const said = await this.post(
+    const response = await this.post(
       { kind: 'SubjectAccessReview', apiVersion, spec: sentSpec(spec, reviewVersion) },
       timeoutMs,
     );
-    const decision = decisionIn(said);
+    const decision = decisionIn(response);
     this.#responses.keep(key, decision, decision.allowed ? allowedMs : deniedMs);
     return decision;
   }
 }
 
-function specOf({ user, path, verb, ...asked }: AccessAttributes) {
+function specOf({ user, path, verb, ...attributes }: AccessAttributes) {
   const { name, uid, groups, extra } = user;
-  const { namespace = '', group, version, resource, subresource = '', name: object = '' } = asked;
-  const selectors = selectorRequirements(asked);
+  const { namespace = '', group, version, resource, subresource = '', name: object = '' } = attributes;
+  const selectors = selectorRequirements(attributes);
   return {
     ...(path === undefined
       ? { resourceAttributes: { namespace, verb, group, version, resource, subresource, name: object, ...selectors } }
@@ -99,8 +99,8 @@ function sentSpec(spec: object, version: WebhookAuthorizerRules['reviewVersion']
 function decisionIn(review: unknown): AccessDecision {
   const status = isJsonObject(review) ? review['status'] : undefined;
   if (!isJsonObject(status)) throw new Error('the webhook response has no status');
-  const { allowed, denied, reason: why } = status;
-  const reason = typeof why === 'string' ? why : '';
+  const { allowed, denied, reason: problem } = status;
+  const reason = typeof problem === 'string' ? problem : '';
   if (denied === true) return { allowed: false, reason, isFinal: true };
   return { allowed: allowed === true, reason };
 }

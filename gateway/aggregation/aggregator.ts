@@ -48,8 +48,8 @@ export class Aggregator {
     const { apis } = this.parts;
     if (apis.size === 0) return undefined;
     const { path } = splitTarget(target);
-    const asked = path.startsWith(OPENAPI) ? path.slice(OPENAPI.length) : path;
-    const [, root = '', group = '', version = ''] = asked.split('/', 4);
+    const requestedPath = path.startsWith(OPENAPI) ? path.slice(OPENAPI.length) : path;
+    const [, root = '', group = '', version = ''] = requestedPath.split('/', 4);
     const api = root === 'apis' ? apis.of(`${group}/${version}`) : undefined;
     if (!api) return undefined;
     const own = this.catalog.groupVersions.find((one) => one.group === group && one.version === version);

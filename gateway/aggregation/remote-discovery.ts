@@ -8,7 +8,7 @@ import { type DocumentPart, partOf, type WholeDocument } from '../discovery/docu
 import { type DiscoveredResource, discoveredResources, type ListedVersion } from './discovered-resources.js';
 
 /** Kubernetes also refreshes once a minute. */
-const KEPT_MS = 60_000;
+const RETENTION_MS = 60_000;
 /** Failures are cached only briefly, so that clients soon see a recovery. */
 const FAILED_MS = 5_000;
 
@@ -73,13 +73,13 @@ export class RemoteDiscovery {
     const key = `${api.apiVersion} ${path}`;
     const before = this.#requests.get(key);
     const now = this.clock.monotonic();
-    if (before?.api === api && now < before.sinceMs + KEPT_MS) return before.answer as Promise<Answer<T>>;
+    if (before?.api === api && now < before.sinceMs + RETENTION_MS) return before.answer as Promise<Answer<T>>;
     const answer = this.#request(api, path, read, before?.answer as Promise<Answer<T>> | undefined);
-    const asked = { api, sinceMs: now, answer };
-    this.#requests.set(key, asked);
+    const pending = { api, sinceMs: now, answer };
+    this.#requests.set(key, pending);
     void answer.then(({ isFresh }) => {
-      if (!isFresh && this.#requests.get(key) === asked)
-        this.#requests.set(key, { ...asked, sinceMs: now - KEPT_MS + FAILED_MS });
+      if (!isFresh && this.#requests.get(key) === pending)
+        this.#requests.set(key, { ...pending, sinceMs: now - RETENTION_MS + FAILED_MS });
     });
     return answer;
   }

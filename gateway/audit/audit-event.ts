@@ -53,9 +53,9 @@ const userInfo = ({ name, uid, groups, extra }: User) => ({
 });
 
 /** Omits empty fields, as Go's `omitempty` does. */
-function objectRef({ path, ...asked }: AuditAttributes, sent: SentIdentity): object | undefined {
+function objectRef({ path, ...attributes }: AuditAttributes, sent: SentIdentity): object | undefined {
   if (path !== undefined) return undefined;
-  const { group, version, resource, subresource, namespace, name } = asked;
+  const { group, version, resource, subresource, namespace, name } = attributes;
   return {
     resource: resource || undefined,
     namespace: namespace || sent.namespace || undefined,

@@ -37,8 +37,8 @@ export class AuditedClient extends ResourceClient {
       : new AuditedClient(this.parts, originator, this.clientOf);
   }
 
-  by(...way: Arguments<'by'>): ResourceClient {
-    return new AuditedClient(this.parts, this.originator, (originator) => this.clientOf(originator).by(...way));
+  by(...args: Arguments<'by'>): ResourceClient {
+    return new AuditedClient(this.parts, this.originator, (originator) => this.clientOf(originator).by(...args));
   }
 
   create(...[type, draft, options]: Arguments<'create'>): Promise<Written> {
@@ -88,8 +88,8 @@ export class AuditedClient extends ResourceClient {
     return this.#plain.admit(...write);
   }
 
-  read(...asked: Arguments<'read'>): ReturnType<ResourceClient['read']> {
-    return this.#plain.read(...asked);
+  read(...args: Arguments<'read'>): ReturnType<ResourceClient['read']> {
+    return this.#plain.read(...args);
   }
 
   updateStatus<T extends KubeObject>(

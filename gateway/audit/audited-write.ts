@@ -26,14 +26,14 @@ export class AuditedWrite {
 
   /** Returns undefined if the policy does not log the write. */
   static ifWanted(
-    parts: AuditDependencies,
+    deps: AuditDependencies,
     originator: Originator,
     write: InternalWrite,
     definition: KindDefinition,
   ): AuditedWrite | undefined {
     const { level = 'None' } =
-      findAuditRule(parts.policy, userOf(originator), internalWriteAttributes(write, definition)) ?? {};
-    return level === 'None' ? undefined : new AuditedWrite(parts, originator, write, definition);
+      findAuditRule(deps.policy, userOf(originator), internalWriteAttributes(write, definition)) ?? {};
+    return level === 'None' ? undefined : new AuditedWrite(deps, originator, write, definition);
   }
 
   /** Called before each attempt. */

@@ -17,7 +17,7 @@ interface BatchDependencies {
   readonly clock: Clock;
   /** Rejects if the webhook did not accept the batch. */
   post(body: Buffer, timeoutMs: number): Promise<unknown>;
-  lost(events: number, why: Error): void;
+  lost(events: number, cause: Error): void;
 }
 
 /** Size limits are needed too, because one event may contain a whole list. */

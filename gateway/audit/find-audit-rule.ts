@@ -12,9 +12,9 @@ export type AuditAttributes = Omit<AccessAttributes, 'user'>;
 export function findAuditRule(
   policy: AuditPolicy,
   user: User | undefined,
-  asked: AuditAttributes,
+  attributes: AuditAttributes,
 ): AuditRule | undefined {
-  return policy.find((rule) => matchesUser(rule, user) && matchesRequest(rule, asked));
+  return policy.find((rule) => matchesUser(rule, user) && matchesRequest(rule, attributes));
 }
 
 function matchesUser({ users, userGroups }: AuditRule, user: User | undefined): boolean {
@@ -22,13 +22,13 @@ function matchesUser({ users, userGroups }: AuditRule, user: User | undefined): 
   return userGroups.length === 0 || (user?.groups.some((group) => userGroups.includes(group)) ?? false);
 }
 
-function matchesRequest(rule: AuditRule, asked: AuditAttributes): boolean {
+function matchesRequest(rule: AuditRule, attributes: AuditAttributes): boolean {
   const { verbs, resources, namespaces, nonResourceURLs } = rule;
-  const { verb, namespace = '', path } = asked;
+  const { verb, namespace = '', path } = attributes;
   if (verbs.length > 0 && !verbs.includes(verb)) return false;
   if (namespaces.length + resources.length > 0) {
     if (path !== undefined || (namespaces.length > 0 && !namespaces.includes(namespace))) return false;
-    return resources.length === 0 || resources.some((one) => isAmong(one, asked));
+    return resources.length === 0 || resources.some((one) => isAmong(one, attributes));
   }
   return nonResourceURLs.length === 0 || (path !== undefined && nonResourceURLs.some((url) => isBelow(url, path)));
 }

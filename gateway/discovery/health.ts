@@ -47,9 +47,9 @@ export class HealthChecks {
 
   async answer(endpoint: HealthEndpoint, name: string | undefined, query: Query): Promise<ApiResponse> {
     if (name !== undefined) return this.#one(name);
-    const asked = this.#checks.filter((check) => endpoint === 'healthz' || check.endpoints.includes(endpoint));
+    const selected = this.#checks.filter((check) => endpoint === 'healthz' || check.endpoints.includes(endpoint));
     const excluded = new Set(query.all('exclude'));
-    const results = await Promise.all(asked.map((check) => resultOf(check, excluded.has(check.name))));
+    const results = await Promise.all(selected.map((check) => resultOf(check, excluded.has(check.name))));
     for (const result of results)
       if (!result.isExcluded) this.results.observe(result.name, endpoint, result.failure === undefined);
     const isWell = results.every(({ failure }) => failure === undefined);

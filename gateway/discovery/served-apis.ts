@@ -25,13 +25,13 @@ export class ServedApis {
 
   async discovered(): Promise<Discovered> {
     const { versions } = this;
-    const said = await this.#request(
+    const response = await this.#request(
       async (api, { discovery }) => [api.apiVersion, await discovery.version(api)] as const,
     );
-    const text = JSON.stringify(said);
+    const text = JSON.stringify(response);
     if (text !== this.#last) this.changed();
     this.#last = text;
-    return { versions, remote: new Map(said) };
+    return { versions, remote: new Map(response) };
   }
 
   /** Returns the aggregated APIs' contributions to the OpenAPI v2 document. */

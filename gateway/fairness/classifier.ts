@@ -32,7 +32,7 @@ interface Known {
 type Named = Pick<FlowSchema, 'metadata'>;
 
 /** Bounds the cache, whose keys the client controls. */
-const REMEMBERED_MAX = 256;
+const CACHED_MAX = 256;
 
 export class Classifier {
   readonly #schemas: readonly (FlowSchema & { readonly flow: Flow })[];
@@ -57,25 +57,25 @@ export class Classifier {
     this.#usesNamespaces = rules.some(({ namespaces = [] }) => namespaces.some((name) => name !== '*'));
   }
 
-  flowOf(asked: AccessAttributes): Flow {
-    if (asked.path !== undefined) return this.#find(asked);
-    const { user, verb, group, resource, subresource } = asked;
-    const namespace = this.#usesNamespaces || !asked.namespace ? (asked.namespace ?? '') : '*';
+  flowOf(attributes: AccessAttributes): Flow {
+    if (attributes.path !== undefined) return this.#find(attributes);
+    const { user, verb, group, resource, subresource } = attributes;
+    const namespace = this.#usesNamespaces || !attributes.namespace ? (attributes.namespace ?? '') : '*';
     let byResource = this.#known.get(user);
     const known = byResource?.get(resource);
     if (known)
       for (const one of known)
         if (one.verb === verb && one.group === group && one.subresource === subresource && one.namespace === namespace)
           return one.flow;
-    const flow = this.#find(asked);
-    if (!byResource || byResource.size >= REMEMBERED_MAX) this.#known.set(user, (byResource = new Map()));
-    const others = known && known.length < REMEMBERED_MAX ? known : [];
+    const flow = this.#find(attributes);
+    if (!byResource || byResource.size >= CACHED_MAX) this.#known.set(user, (byResource = new Map()));
+    const others = known && known.length < CACHED_MAX ? known : [];
     byResource.set(resource, [{ verb, group, subresource, namespace, flow }, ...others]);
     return flow;
   }
 
-  #find(asked: AccessAttributes): Flow {
-    return this.#schemas.find((schema) => matchesFlowSchema(asked, schema))?.flow ?? this.#catchAll;
+  #find(attributes: AccessAttributes): Flow {
+    return this.#schemas.find((schema) => matchesFlowSchema(attributes, schema))?.flow ?? this.#catchAll;
   }
 }
 

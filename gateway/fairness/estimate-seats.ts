@@ -14,8 +14,8 @@ function isLong({ verb, name }: AccessAttributes, query: Query): boolean {
 }
 
 /** `count` returns the number of objects of the type. */
-export function estimateSeats(asked: AccessAttributes, query: Query, count: () => number): number {
-  if (!isLong(asked, query)) return 1;
+export function estimateSeats(attributes: AccessAttributes, query: Query, count: () => number): number {
+  if (!isLong(attributes, query)) return 1;
   const limit = Number(query.get('limit'));
   const objects = limit > 0 ? Math.min(limit, count()) : count();
   return Math.max(1, Math.ceil(objects / OBJECTS_PER_SEAT));

@@ -91,10 +91,10 @@ export class FairSeats {
     return 'go';
   }
 
-  #giveUp(level: Level, late: Waiter): void {
-    level.waiting.drop(late);
+  #giveUp(level: Level, waiter: Waiter): void {
+    level.waiting.drop(waiter);
     this.#waitingCount--;
-    late.request.decided('time-out');
+    waiter.request.decided('time-out');
     this.#startWaiting(); // It may have blocked a narrower request.
   }
 

@@ -46,8 +46,8 @@ export class Fairness {
   }
 
   /** Returns undefined if `load` must be called first. */
-  flowOf(asked: AccessAttributes): Flow | undefined {
-    return this.#classifier?.flowOf(asked);
+  flowOf(attributes: AccessAttributes): Flow | undefined {
+    return this.#classifier?.flowOf(attributes);
   }
 
   /** Loads the schemas and levels. Idempotent. Returns false if they cannot be read; requests are then not limited. */
@@ -67,10 +67,10 @@ export class Fairness {
     return true;
   }
 
-  seatsOf(asked: AccessAttributes, { level }: Flow, query: Query | undefined): number {
+  seatsOf(attributes: AccessAttributes, { level }: Flow, query: Query | undefined): number {
     if (!query) return 1;
-    const type = asked.group === '' ? asked.resource : `${asked.resource}.${asked.group}`;
-    const seats = estimateSeats(asked, query, () => this.parts.caches.loaded(type)?.size ?? 0);
+    const type = attributes.group === '' ? attributes.resource : `${attributes.resource}.${attributes.group}`;
+    const seats = estimateSeats(attributes, query, () => this.parts.caches.loaded(type)?.size ?? 0);
     return seats === 1 ? 1 : Math.min(seats, this.#limits.get(level)?.widest ?? 1);
   }
 

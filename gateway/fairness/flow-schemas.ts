@@ -30,8 +30,8 @@ function isSubject({ name, groups }: User, { kind, user, group, serviceAccount: 
   return account.name === ANY ? name.startsWith(inNamespace) : name === inNamespace + account.name;
 }
 
-function hasResource(asked: AccessAttributes, rule: FlowResourceRule): boolean {
-  const { verb, group, resource, subresource, namespace } = asked;
+function hasResource(attributes: AccessAttributes, rule: FlowResourceRule): boolean {
+  const { verb, group, resource, subresource, namespace } = attributes;
   const whole = subresource ? `${resource}/${subresource}` : resource;
   if (!has(rule.verbs, verb) || !has(rule.resources, whole) || !has(rule.apiGroups, group)) return false;
   return namespace ? has(rule.namespaces ?? [], namespace) : rule.clusterScope === true;
@@ -46,12 +46,12 @@ function hasPath(verb: string, path: string, { verbs, nonResourceURLs }: FlowPat
   });
 }
 
-export function matchesFlowSchema(asked: AccessAttributes, { spec }: FlowSchema): boolean {
-  const { user, verb, path } = asked;
+export function matchesFlowSchema(attributes: AccessAttributes, { spec }: FlowSchema): boolean {
+  const { user, verb, path } = attributes;
   return (spec?.rules ?? []).some(({ subjects, resourceRules = [], nonResourceRules = [] }) => {
     if (!subjects.some((subject) => isSubject(user, subject))) return false;
     if (path !== undefined) return nonResourceRules.some((rule) => hasPath(verb, path, rule));
-    return resourceRules.some((rule) => hasResource(asked, rule));
+    return resourceRules.some((rule) => hasResource(attributes, rule));
   });
 }
 

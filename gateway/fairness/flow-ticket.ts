@@ -16,7 +16,7 @@ export class FlowTicket implements SeatRequest {
   seats = 0;
   #flow: Flow | undefined;
   #who = '';
-  #decide: ((refusal: 'time-out' | undefined) => void) | undefined;
+  #decide: ((rejection: 'time-out' | undefined) => void) | undefined;
 
   constructor(private readonly fairness: Fairness) {}
 
@@ -29,15 +29,15 @@ export class FlowTicket implements SeatRequest {
   }
 
   /** Resolves when the request may start, or returns undefined if it may start now. Throws TooManyWaitingError. */
-  enter(asked: AccessAttributes, query?: Query): void | Promise<void> {
-    if (isLongRunning(asked)) return;
-    const flow = this.fairness.flowOf(asked);
-    if (!flow) return this.fairness.load().then((isLoaded) => (isLoaded ? this.enter(asked, query) : undefined));
+  enter(attributes: AccessAttributes, query?: Query): void | Promise<void> {
+    if (isLongRunning(attributes)) return;
+    const flow = this.fairness.flowOf(attributes);
+    if (!flow) return this.fairness.load().then((isLoaded) => (isLoaded ? this.enter(attributes, query) : undefined));
     this.#flow = flow;
     if (flow.isExempt) return void flow.count.dispatched++;
     const { distinguisher } = flow;
-    if (distinguisher) this.#who = distinguisher === 'ByUser' ? asked.user.name : (asked.namespace ?? '');
-    const seats = this.fairness.seatsOf(asked, flow, query);
+    if (distinguisher) this.#who = distinguisher === 'ByUser' ? attributes.user.name : (attributes.namespace ?? '');
+    const seats = this.fairness.seatsOf(attributes, flow, query);
     this.seats = seats;
     const answer = this.fairness.seats.enter(this);
     if (answer === 'go') return void flow.count.dispatched++;
@@ -45,8 +45,8 @@ export class FlowTicket implements SeatRequest {
     return this.#reject(flow, this.fairness.mayWait(flow) ? 'queue-full' : 'concurrency-limit');
   }
 
-  decided(refusal: 'time-out' | undefined): void {
-    this.#decide?.(refusal);
+  decided(rejection: 'time-out' | undefined): void {
+    this.#decide?.(rejection);
   }
 
   /**
@@ -67,8 +67,8 @@ export class FlowTicket implements SeatRequest {
   }
 
   async #wait(flow: Flow): Promise<void> {
-    const refusal = await new Promise((resolve) => (this.#decide = resolve));
-    if (refusal) this.#reject(flow, 'time-out');
+    const rejection = await new Promise((resolve) => (this.#decide = resolve));
+    if (rejection) this.#reject(flow, 'time-out');
     flow.count.dispatched++;
   }
 
@@ -85,10 +85,10 @@ export class FlowTicket implements SeatRequest {
     const free = () => {
       if (isFree) return;
       isFree = true;
-      late.cancel();
+      timer.cancel();
       turn.afterThisTurn(() => this.fairness.seats.leave(this));
     };
-    const late = clock.after(HELD_MS_MAX, free);
+    const timer = clock.after(HELD_MS_MAX, free);
     return free;
   }
 }

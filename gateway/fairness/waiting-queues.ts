@@ -14,7 +14,7 @@ export interface SeatRequest {
   /** At least 1, and at most the level's nominal seats. */
   readonly seats: number;
   /** Called once for a queued request, when it may start or has timed out. */
-  decided(refusal: 'time-out' | undefined): void;
+  decided(rejection: 'time-out' | undefined): void;
 }
 
 /** A request that is queued, or is running after being queued. */

@@ -75,9 +75,9 @@ function liveRequest(message: IncomingMessage, target: ServerResponse): LiveRequ
  */
 function discardRest(message: IncomingMessage): void {
   message.resume();
-  const late = setTimeout(() => message.socket.destroy(), DISCARD_MS);
-  message.once('end', () => clearTimeout(late));
-  message.once('close', () => clearTimeout(late));
+  const timer = setTimeout(() => message.socket.destroy(), DISCARD_MS);
+  message.once('end', () => clearTimeout(timer));
+  message.once('close', () => clearTimeout(timer));
 }
 
 /** Never throws. */

@@ -39,7 +39,7 @@ const CONCURRENT_STREAMS_MAX = 4_000;
  * Limits beyond which a session is closed: stream resets (a burst, then a rate per second), and streams rejected for
  * exceeding the limit above.
  */
-const SESSION_PATIENCE = { streamResetBurst: 10_000, streamResetRate: 200, maxSessionRejectedStreams: 1_000 };
+const SESSION_TIMEOUTS = { streamResetBurst: 10_000, streamResetRate: 200, maxSessionRejectedStreams: 1_000 };
 /**
  * The limit for a request's headers plus its URL, which may have long selectors. In HTTP/2 it also limits each header.
  */
@@ -47,7 +47,7 @@ const HEADERS_BYTES_MAX = 64 * 1024;
 /** The session's flow-control window: how many unread bytes a client may send. */
 const SESSION_WINDOW_BYTES = 16 * 1024 * 1024;
 /** The timeouts for receiving an HTTP/1.1 request, and how often they are checked. */
-const PATIENCE = { headersTimeout: 30_000, requestTimeout: 60_000, connectionsCheckingInterval: 30_000 };
+const TIMEOUTS = { headersTimeout: 30_000, requestTimeout: 60_000, connectionsCheckingInterval: 30_000 };
 /**
  * How long long-running responses may continue during shutdown. Watches are closed beforehand, so their clients have
  * this long to read the remaining events.
@@ -55,7 +55,7 @@ const PATIENCE = { headersTimeout: 30_000, requestTimeout: 60_000, connectionsCh
 const ENDLESS_GRACE_MS = 1000;
 /** The slowest request takes ten seconds and may have a large response. Service managers kill after thirty seconds. */
 const REQUESTS_GRACE_MS = 20_000;
-const IDLE_LOOK_MS = 50;
+const IDLE_CHECK_MS = 50;
 
 /** A one-line error for a failed `listen`. `code` is the system's error code. */
 class ListenError extends Error {
@@ -67,8 +67,8 @@ class ListenError extends Error {
     port: number,
     cause: Error,
   ) {
-    const why = code === 'EADDRINUSE' ? 'the port is in use by another process' : cause.message;
-    super(`failed to listen on ${host}:${port}: ${why}`, { cause });
+    const reason = code === 'EADDRINUSE' ? 'the port is in use by another process' : cause.message;
+    super(`failed to listen on ${host}:${port}: ${reason}`, { cause });
   }
 }
 
@@ -82,14 +82,14 @@ const contextOf = ({ certificatePem, keyPem, caPem, proxies }: TlsFiles): Secure
 });
 
 /** The status lines for errors of Node's HTTP parser. All other errors get a 400. */
-const REFUSALS: Readonly<Record<string, string>> = {
+const REJECTIONS: Readonly<Record<string, string>> = {
   HPE_HEADER_OVERFLOW: '431 Request Header Fields Too Large',
   ERR_HTTP_REQUEST_TIMEOUT: '408 Request Timeout',
 };
 
 function refuseConnection(socket: Socket, code = ''): void {
   if (!socket.writable || code === 'ECONNRESET') return void socket.destroy();
-  const status = REFUSALS[code] ?? '400 Bad Request';
+  const status = REJECTIONS[code] ?? '400 Bad Request';
   const head = `HTTP/1.1 ${status}\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n`;
   socket.end(`${head}${status}`, () => socket.destroy());
 }
@@ -110,8 +110,8 @@ export class HttpsServer {
   constructor(
     private readonly core: RequestHandler,
     tls: TlsFiles,
-    private readonly patience = PATIENCE,
-    sessionPatience = SESSION_PATIENCE,
+    private readonly patience = TIMEOUTS,
+    sessionTimeouts = SESSION_TIMEOUTS,
   ) {
     this.#tls = tls;
     this.#server = createSecureServer({
@@ -121,7 +121,7 @@ export class HttpsServer {
       rejectUnauthorized: false, // A client without a certificate may have a token, or may only check health.
       minVersion: 'TLSv1.2',
       maxSessionMemory: SESSION_MEMORY_MB,
-      ...sessionPatience,
+      ...sessionTimeouts,
       settings: {
         maxConcurrentStreams: CONCURRENT_STREAMS_MAX,
         maxHeaderListSize: HEADERS_BYTES_MAX,
@@ -174,7 +174,7 @@ export class HttpsServer {
       const timers = [
         setTimeout(() => this.#endless.destroyAll(), ENDLESS_GRACE_MS),
         setTimeout(() => this.#destroyAll(), REQUESTS_GRACE_MS),
-        setInterval(() => this.#destroyIdle(), IDLE_LOOK_MS),
+        setInterval(() => this.#destroyIdle(), IDLE_CHECK_MS),
       ];
       this.#server.close(() => {
         for (const timer of timers) clearTimeout(timer);

@@ -31,9 +31,9 @@ export class LargeResponses {
 
   constructor(
     private readonly untakenBytesMax = UNTAKEN_BYTES_MAX,
-    lookMs?: number,
+    checkIntervalMs?: number,
   ) {
-    this.#waiting = new OverdueBodies((target) => target.destroy(), lookMs);
+    this.#waiting = new OverdueBodies((target) => target.destroy(), checkIntervalMs);
   }
 
   /** Returns the response, or a 429 if it would exceed the limit on unsent bytes. */

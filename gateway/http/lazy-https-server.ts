@@ -41,12 +41,12 @@ export class LazyHttpsServer {
   /** Gives running requests one second to finish. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => void this.#listener.close(() => resolve()));
-    const late = setTimeout(() => {
+    const timer = setTimeout(() => {
       for (const socket of this.#sockets) socket.destroy();
     }, GRACE_MS);
     await this.#server?.stop();
     await closed;
-    clearTimeout(late);
+    clearTimeout(timer);
   }
 
   #accept(socket: Socket): void {

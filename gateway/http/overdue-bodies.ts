@@ -2,7 +2,7 @@
  * Times out request bodies that never finish and responses that are not read. One periodic sweep checks all of them,
  * which is cheaper than a timer per request.
  */
-const LOOK_MS = 10_000;
+const CHECK_INTERVAL_MS = 10_000;
 /** Gives a body one minute, the same as the timeout that Node enforces for HTTP/1.1. */
 const LOOKS_MAX = 6;
 
@@ -25,7 +25,7 @@ export class OverdueBodies<Source extends object> {
 
   constructor(
     private readonly onOverdue: (source: Source) => void,
-    private readonly lookMs = LOOK_MS,
+    private readonly lookMs = CHECK_INTERVAL_MS,
   ) {}
 
   /** Returns the handle to pass to `end`. */

@@ -90,8 +90,8 @@ export function includeObjectOf({ query }: ResourceCall): IncludeObject {
   const value = query.get('includeObject');
   if (value === '' || value === 'Metadata') return 'Metadata';
   if (value === 'None' || value === 'Object') return value;
-  const why = "must be 'Metadata', 'Object', 'None', or empty";
+  const reason = "must be 'Metadata', 'Object', 'None', or empty";
   throw new BadRequestError(
-    `Unable to convert to Table as requested: includeObject: Invalid value: ${JSON.stringify(value)}: ${why}`,
+    `Unable to convert to Table as requested: includeObject: Invalid value: ${JSON.stringify(value)}: ${reason}`,
   );
 }

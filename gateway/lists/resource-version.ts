@@ -15,8 +15,8 @@ export function malformedVersionMessage(text: string): string {
 }
 
 /** A 504 with the cause that makes client-go relist. */
-function tooLarge(asked: string, current: string): TimeoutError {
-  return new TimeoutError(`Too large resource version: ${asked}, current: ${current}`, {
+function tooLarge(requested: string, current: string): TimeoutError {
+  return new TimeoutError(`Too large resource version: ${requested}, current: ${current}`, {
     causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
     retryAfterSeconds: 1,
   });

@@ -23,7 +23,7 @@ import type { GatewayDependencies } from '../resource-call.js';
 import { textResponse } from '../respond.js';
 import { accessTo, subresourcesOf } from './node-access.js';
 
-type NodeServerParts = Pick<
+type NodeServerDependencies = Pick<
   GatewayDependencies,
   'accessLease' | 'authorizer' | 'caches' | 'logger' | 'podStreams' | 'proxy'
 >;
@@ -37,7 +37,7 @@ const STREAMS: Readonly<Record<string, UpgradeSubresource>> = {
 export class NodeServer implements RequestHandler {
   constructor(
     private readonly node: string,
-    private readonly parts: NodeServerParts,
+    private readonly parts: NodeServerDependencies,
     private readonly authenticator: Authenticator,
   ) {}
 
@@ -83,8 +83,8 @@ export class NodeServer implements RequestHandler {
       if (allowed) return user;
     }
     const what = `resource "nodes/${subresources.join(',')}" in API group "" at the cluster scope`;
-    const why = `User ${JSON.stringify(user.name)} cannot ${request.method} ${what}`;
-    throw new ForbiddenError({ group: '', resource: 'nodes', name: this.node }, why);
+    const reason = `User ${JSON.stringify(user.name)} cannot ${request.method} ${what}`;
+    throw new ForbiddenError({ group: '', resource: 'nodes', name: this.node }, reason);
   }
 
   /** Throws NotFoundError for a pod of another node. */
@@ -115,9 +115,9 @@ function partsOf(path: string): string[] {
 /** The kubelet's names for what the API calls stdin, stdout and stderr. */
 const RENAMED: Readonly<Record<string, string>> = { input: 'stdin', output: 'stdout', error: 'stderr' };
 
-function queryOf(asked: URLSearchParams, container: string | undefined): Query {
+function queryOf(params: URLSearchParams, container: string | undefined): Query {
   const query = new URLSearchParams();
-  for (const [name, value] of asked) query.append(RENAMED[name] ?? name, value);
+  for (const [name, value] of params) query.append(RENAMED[name] ?? name, value);
   if (container) query.set('container', container);
   return new Query(query.toString());
 }

@@ -26,7 +26,7 @@ export interface OfferedTypesDependencies {
 const SERVED_WITHIN_MS = 15_000;
 /** The wait for the GatewayClass is short, because none is created if the ingress proxy is disabled. */
 const CLASS_WITHIN_MS = 2_000;
-const LOOK_MS = 20;
+const CHECK_INTERVAL_MS = 20;
 const VERSION = 'v1.6.3';
 const NOTE = 'gateway.networking.k8s.io/';
 
@@ -74,11 +74,11 @@ export class OfferedTypes {
     const isServed = (type: string) => (catalog.customType(type)?.served.length ?? 0) > 0;
     while (![...missing].every(isServed)) {
       if (clock.monotonic() > end) throw new ServiceUnavailableError('the Gateway API is not served yet: try again');
-      await sleep(clock, LOOK_MS);
+      await sleep(clock, CHECK_INTERVAL_MS);
     }
     // Troupe's GatewayClass is created shortly afterwards, and is usually the first object that users request.
     const classes = await caches.of(gatewayClassFeed.type);
-    for (const late = clock.monotonic() + CLASS_WITHIN_MS; classes.size === 0 && clock.monotonic() < late; )
-      await sleep(clock, LOOK_MS);
+    for (const deadlineMs = clock.monotonic() + CLASS_WITHIN_MS; classes.size === 0 && clock.monotonic() < deadlineMs; )
+      await sleep(clock, CHECK_INTERVAL_MS);
   }
 }

@@ -32,8 +32,8 @@ export async function applyTo(call: ResourceCall, target: WriteTarget): Promise<
     target,
     ...(call.isTakeover && { isTakeover: true }),
   } as const;
-  const why = target === '' ? await checkCreatePermission(call) : undefined;
-  return call.client.patch(call.definition.type, keyOfCall(call), message, { whyNoCreation: why });
+  const reason = target === '' ? await checkCreatePermission(call) : undefined;
+  return call.client.patch(call.definition.type, keyOfCall(call), message, { whyNoCreation: reason });
 }
 
 const SCALE = { group: 'autoscaling', version: 'v1', kind: 'Scale', schema: scaleSchema };

@@ -51,8 +51,8 @@ export async function boundObjects(call: ResourceCall, reference: ObjectReferenc
     );
   }
   if (uid && uid !== entry.uid) {
-    const why = `the UID in the bound object reference (${uid}) does not match the UID in record. The object might have been deleted and then recreated`;
-    throw new ConflictError({ group: '', resource: kind, name }, why);
+    const reason = `the UID in the bound object reference (${uid}) does not match the UID in record. The object might have been deleted and then recreated`;
+    throw new ConflictError({ group: '', resource: kind, name }, reason);
   }
   const bound = { [claim]: { name, uid: entry.uid } };
   const nodeName = definition === pod && (entry.object as Pod).spec.nodeName;

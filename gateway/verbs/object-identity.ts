@@ -11,11 +11,11 @@ function metadataOf(object: Draft): Draft['metadata'] {
   return object.metadata;
 }
 
-/** `whyNot` builds the message for a namespace that differs from the URL's. */
-function setNamespace({ definition, path }: ResourceCall, metadata: Draft['metadata'], whyNot: () => string): void {
+/** `reason` builds the message for a namespace that differs from the URL's. */
+function setNamespace({ definition, path }: ResourceCall, metadata: Draft['metadata'], reason: () => string): void {
   if (!definition.namespaced) delete metadata.namespace;
   else if (!metadata.namespace) metadata.namespace = path.namespace;
-  else if (metadata.namespace !== path.namespace) throw new BadRequestError(whyNot());
+  else if (metadata.namespace !== path.namespace) throw new BadRequestError(reason());
 }
 
 /** For an object to be created. Throws BadRequestError. */

@@ -31,8 +31,8 @@ export const podUpgrade =
     const { podStreams } = call.parts;
     if (!podStreams) throw new NotImplementedError(`${subresource} is not supported by this server`);
     // A WebSocket starts with a GET, but read-only users must not run commands, so `create` is required too.
-    const why = subresource === 'log' ? undefined : await checkCreatePermission(call);
-    if (why) throw why;
+    const reason = subresource === 'log' ? undefined : await checkCreatePermission(call);
+    if (reason) throw reason;
     if (subresource !== 'log')
       await admitUnstored(call, 'CONNECT', connectOptions(CONNECT_KINDS[subresource], call.query));
     await podStreams.upgrade(subresource, await podStreamCall(call), socket, head);

@@ -46,9 +46,9 @@ function portNumber(text: string): number {
 /** Throws BadRequestError for a pod without an address. */
 function podTarget(pod: CacheEntry, port: number, isTls: boolean): ProxyTarget {
   const ip = (pod.object as Pod).status?.podIP;
-  const way = podDestination(pod, port);
-  if (!ip || !way) throw new BadRequestError('address not allowed');
-  return { ...way, isTls, host: `${ip.includes(':') ? `[${ip}]` : ip}:${port}` };
+  const destination = podDestination(pod, port);
+  if (!ip || !destination) throw new BadRequestError('address not allowed');
+  return { ...destination, isTls, host: `${ip.includes(':') ? `[${ip}]` : ip}:${port}` };
 }
 
 const firstPort = ({ spec }: Pod): number | undefined =>
@@ -85,15 +85,15 @@ function servicePort({ spec }: Service, { name, port }: ProxyPath): ServicePort 
 }
 
 async function ofService(call: ResourceCall): Promise<ProxyTarget> {
-  const asked = parseProxyPath(call);
-  const service = (await objectOf(call, asked.name, /^\d+$/.test(asked.port) ? 'services' : 'endpoints'))
+  const proxyPath = parseProxyPath(call);
+  const service = (await objectOf(call, proxyPath.name, /^\d+$/.test(proxyPath.port) ? 'services' : 'endpoints'))
     .object as Service;
-  const port = servicePort(service, asked);
+  const port = servicePort(service, proxyPath);
   const endpoints = port ? await endpointsOf(service, port, (type) => entriesOf(call, type)) : [];
   const pods = endpoints.flatMap((endpoint) => (endpoint.pod ? [{ ...endpoint, pod: endpoint.pod }] : []));
   const chosen = pods[Math.floor(call.parts.random.next() * pods.length)];
   if (!chosen) throw unavailable(`no endpoints available for service ${JSON.stringify(call.path.name)}`);
-  return podTarget(chosen.pod, chosen.port, asked.isTls);
+  return podTarget(chosen.pod, chosen.port, proxyPath.isTls);
 }
 
 const TARGETS: Readonly<Record<string, (call: ResourceCall) => Promise<ProxyTarget>>> = {

@@ -22,8 +22,8 @@ async function proxyCallOf(call: ResourceCall): Promise<ProxyCall> {
   await admitUnstored(call, 'CONNECT', { kind: `${definition.kind}ProxyOptions`, apiVersion: 'v1', ...below });
   const { path: whole, query } = splitTarget(request.target);
   const prefix = rest === undefined ? whole : whole.slice(0, -rest.length - 1);
-  const asked = `/${rest ?? ''}${query === '' ? '' : `?${query}`}`;
-  return { request, target: await proxyTargetOf(call), prefix, path: asked };
+  const requestedPath = `/${rest ?? ''}${query === '' ? '' : `?${query}`}`;
+  return { request, target: await proxyTargetOf(call), prefix, path: requestedPath };
 }
 
 /** Redirects `…/proxy` to `…/proxy/`, because relative links work only with the trailing slash. */

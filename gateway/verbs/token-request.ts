@@ -68,16 +68,16 @@ function checkNames({ path }: ResourceCall, metadata: TokenRequest['metadata'] =
   for (const field of ['name', 'namespace'] as const) {
     const given = metadata[field];
     if (!given || given === path[field]) continue;
-    const why = `must match the service account ${field} if specified`;
-    throw new InvalidError({ ...ABOUT, name: path.name }, [invalid(`metadata.${field}`, given, why)]);
+    const reason = `must match the service account ${field} if specified`;
+    throw new InvalidError({ ...ABOUT, name: path.name }, [invalid(`metadata.${field}`, given, reason)]);
   }
 }
 
 /** Throws ConflictError if the request has the UID of an earlier service account of the same name. */
 function checkUid({ name, uid }: Identity, wanted: string | undefined): void {
   if (!wanted || wanted === uid) return;
-  const why = `the UID in the token request (${wanted}) does not match the UID of the service account (${uid})`;
-  throw new ConflictError({ group: ABOUT.group, resource: ABOUT.kind, name }, why);
+  const reason = `the UID in the token request (${wanted}) does not match the UID of the service account (${uid})`;
+  throw new ConflictError({ group: ABOUT.group, resource: ABOUT.kind, name }, reason);
 }
 
 function checkExpiry(seconds: number): void {
@@ -96,9 +96,9 @@ function checkRequest(call: ResourceCall, { metadata, spec }: TokenRequest): voi
 }
 
 /** Caps the requested lifetime, with a warning. */
-function grantedSeconds({ warnings }: ResourceCall, asked: number, most = asked): number {
-  if (asked <= most) return asked;
-  warnings.push(`requested expiration of ${asked} seconds shortened to ${most} seconds`);
+function grantedSeconds({ warnings }: ResourceCall, requested: number, most = requested): number {
+  if (requested <= most) return requested;
+  warnings.push(`requested expiration of ${requested} seconds shortened to ${most} seconds`);
   return most;
 }
 

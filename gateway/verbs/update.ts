@@ -25,8 +25,8 @@ export function preconditionsOf({ metadata }: Draft): Preconditions {
 export function checkPreconditions(call: ResourceCall, current: KubeObject, wanted: Preconditions): void {
   const { uid, resourceVersion } = current.metadata;
   if (wanted.uid !== undefined && wanted.uid !== uid) {
-    const why = `Precondition failed: UID in precondition: ${wanted.uid}, UID in object meta: ${uid}`;
-    throw new ConflictError(aboutCall(call), why);
+    const reason = `Precondition failed: UID in precondition: ${wanted.uid}, UID in object meta: ${uid}`;
+    throw new ConflictError(aboutCall(call), reason);
   }
   if (wanted.resourceVersion !== undefined && wanted.resourceVersion !== resourceVersion) {
     throw new ConflictError(aboutCall(call));
@@ -37,9 +37,9 @@ function checkVersion(call: ResourceCall, { resourceVersion }: Preconditions, ta
   const { definition, path } = call;
   if (resourceVersion !== undefined) {
     if (/^[1-9]\d*$/.test(resourceVersion)) return;
-    const why = 'must be an unsigned integer';
+    const reason = 'must be an unsigned integer';
     throw new InvalidError({ ...definition, name: path.name as string }, [
-      invalid('metadata.resourceVersion', resourceVersion, why),
+      invalid('metadata.resourceVersion', resourceVersion, reason),
     ]);
   }
   if (!definition.requiresResourceVersionOnUpdate || (definition.createOnUpdate && target === '')) return;

@@ -23,7 +23,7 @@ export async function watchOverWebSocket(call: ResourceCall, socket: Duplex, hea
   request.audit?.switched();
   const messages = await acceptWebSocket(request, socket, head, protocolOf(request), parts.clock);
   response.run(new WebSocketSink(messages));
-  for await (const _said of messages.messages); // Discards whatever the client sends.
+  for await (const _reported of messages.messages); // Discards whatever the client sends.
 }
 
 class WebSocketSink implements ResponseSink {

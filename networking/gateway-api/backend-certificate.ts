@@ -20,15 +20,15 @@ export function resolveBackendCertificate(
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(key) };
   const { group = '', kind = 'Secret', name, namespace = from.namespace } = reference;
   const secret = `${namespace}/${name}`;
-  const flaw = (reason: string, message: string) => ({ flaw: { reason, message } });
+  const problem = (reason: string, message: string) => ({ flaw: { reason, message } });
   if (group !== '' || kind !== 'Secret')
-    return flaw('InvalidClientCertificateRef', `clientCertificateRef must refer to a Secret, not a ${kind}`);
+    return problem('InvalidClientCertificateRef', `clientCertificateRef must refer to a Secret, not a ${kind}`);
   if (!isGranted(grants, from, { group, kind, name, namespace }))
-    return flaw('RefNotPermitted', `no ReferenceGrant permits the reference to Secret ${secret}`);
+    return problem('RefNotPermitted', `no ReferenceGrant permits the reference to Secret ${secret}`);
   const read = secrets.get(secret)?.certificate;
   return read && !('flaw' in read)
     ? { certificate: read }
-    : flaw('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.flaw : 'was not found'}`);
+    : problem('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.flaw : 'was not found'}`);
 }
 
 /** Specializes rules and pools for one Gateway: each TLS pool is copied to carry the Gateway's client certificate. */

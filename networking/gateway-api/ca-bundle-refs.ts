@@ -16,13 +16,16 @@ export function resolveCaBundle(
 ): ResolvedCaBundle {
   const found = references.map(({ group = '', kind = 'ConfigMap', name, namespace = from.namespace }) => {
     const key = `${namespace}/${name}`;
-    const flaw = (of: 'kind' | 'missing' | 'forbidden', message: string) => ({ pem: '', flaw: { kind: of, message } });
+    const problem = (of: 'kind' | 'missing' | 'forbidden', message: string) => ({
+      pem: '',
+      flaw: { kind: of, message },
+    });
     if (group !== '' || kind !== 'ConfigMap')
-      return flaw('kind', `caCertificateRefs must refer to a ConfigMap, not a ${kind}`);
+      return problem('kind', `caCertificateRefs must refer to a ConfigMap, not a ${kind}`);
     if (!isGranted(grants, from, { group, kind, name, namespace }))
-      return flaw('forbidden', `no ReferenceGrant permits the reference to ConfigMap ${key}`);
+      return problem('forbidden', `no ReferenceGrant permits the reference to ConfigMap ${key}`);
     const read = authorities.get(key);
-    if (!read || 'flaw' in read) return flaw('missing', `ConfigMap ${key} ${read ? read.flaw : 'was not found'}`);
+    if (!read || 'flaw' in read) return problem('missing', `ConfigMap ${key} ${read ? read.flaw : 'was not found'}`);
     return { pem: read.pem, flaw: undefined };
   });
   const first = found.find(({ flaw }) => flaw)?.flaw;

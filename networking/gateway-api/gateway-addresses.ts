@@ -101,8 +101,8 @@ export class GatewayAddressAllocator {
           message: `parameters of kind ${parameters} are not supported; remove spec.infrastructure.parametersRef`,
         },
       };
-    const flaw = this.#validateRequest(gateway, wanted);
-    if (flaw) return { misplaced: flaw };
+    const problem = this.#validateRequest(gateway, wanted);
+    if (problem) return { misplaced: problem };
     const [asked] = requestedAddresses(wanted);
     const all = asked === undefined ? this.#candidatesOf(gateway) : [this.own.includes(asked) ? NODE_ADDRESSES : asked];
     const unsupported = claims.find(conflictsWithIngresses)?.listener;
@@ -118,8 +118,8 @@ export class GatewayAddressAllocator {
   #candidatesOf(gateway: ObjectKey): readonly string[] {
     const leased = this.leaseOf(gateway);
     if (leased !== undefined) return [leased];
-    const kept = this.#reserved.get(gateway);
-    return [...(kept ? [kept] : []), NODE_ADDRESSES, ...this.#free];
+    const reserved = this.#reserved.get(gateway);
+    return [...(reserved ? [reserved] : []), NODE_ADDRESSES, ...this.#free];
   }
 
   #validateRequest(gateway: ObjectKey, wanted: GatewayItem['wanted'] = []): AddressAssignment['misplaced'] {
@@ -149,13 +149,13 @@ export class GatewayAddressAllocator {
   }
 
   #recordClaim(address: string, { gateway, hostname, listener: { port, protocol } }: Claim): void {
-    const place = `${address} ${port}`;
-    const taken: TakenPort = this.#taken.get(place) ?? {
+    const socketAddress = `${address} ${port}`;
+    const taken: TakenPort = this.#taken.get(socketAddress) ?? {
       wire: wireProtocolOf(protocol),
       byHostname: new Map(),
       takers: new Set(),
     };
-    this.#taken.set(place, taken);
+    this.#taken.set(socketAddress, taken);
     taken.byHostname.set(hostname, gateway);
     for (const name of matchingPatterns(hostname)) taken.takers.add(name);
   }

@@ -42,8 +42,8 @@ export interface PoolNeed {
  * address after the conflict is resolved, since DNS records may point to it by then.
  */
 export function needsPool({ wanted }: GatewayItem, { pool, addresses, places, isPooled }: PoolNeed): boolean {
-  const [asked, ...more] = requestedAddresses(wanted);
-  if (asked !== undefined) return more.length === 0 && isInPool(pool, asked);
+  const [requested, ...more] = requestedAddresses(wanted);
+  if (requested !== undefined) return more.length === 0 && isInPool(pool, requested);
   if (pool.length === 0) return false;
   // A loopback-only cluster must not be exposed to the network implicitly, and that is unknown until a node is serving.
   const isPublic = addresses.length > 0 && !hasSpareAddresses(addresses);

@@ -119,7 +119,7 @@ const namesOf = (seen: ResolvedListeners): string => seen.map(({ listener }) => 
 
 /** The conditions of a Gateway besides Accepted and Programmed. */
 function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: ResolvedListeners): GatewayCondition[] {
-  const flaw = backendCertificate && 'flaw' in backendCertificate ? backendCertificate.flaw : undefined;
+  const problem = backendCertificate && 'flaw' in backendCertificate ? backendCertificate.flaw : undefined;
   const names = namesOf(seen.filter(({ unresolved }) => unresolved));
   const ofListeners = { reason: 'ListenersNotResolved', message: `listeners with unresolved references: ${names}` };
   const insecure = {
@@ -129,7 +129,7 @@ function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: Res
     message: 'clients are admitted without a valid certificate',
   } as const;
   return [
-    conditionUnless('ResolvedRefs', flaw ?? (names ? ofListeners : undefined)),
+    conditionUnless('ResolvedRefs', problem ?? (names ? ofListeners : undefined)),
     ...(isInsecure ? [insecure] : []),
   ];
 }
@@ -148,14 +148,16 @@ export function gatewayStatus(
   const misplaced = all.find((one) => one.misplaced)?.misplaced;
   const isUnsupported = misplaced && misplaced.reason !== 'AddressNotUsable';
   const own = all[0]?.address ?? all[0]?.asked;
-  const why = holder ? `Gateway ${holder} already uses the same port and hostname` : 'no node serves this Gateway yet';
+  const reason = holder
+    ? `Gateway ${holder} already uses the same port and hostname`
+    : 'no node serves this Gateway yet';
   const isOpen = !holder && !misplaced && addresses.length > 0;
   const shown = isOpen ? (own ? [own] : addresses.slice(0, ADDRESSES_MAX)) : [];
   const invalid = seen.filter(({ refused, conflict }) => refused ?? conflict);
   const ofListeners = { reason: 'ListenersNotValid', message: `listeners that are not accepted: ${namesOf(invalid)}` };
   const cause = isUnsupported ? misplaced : invalid.length > 0 ? ofListeners : undefined;
   const isAccepted = !isUnsupported && (invalid.length < seen.length || seen.length === 0);
-  const pending = isOpen ? undefined : (misplaced ?? { reason: 'AddressNotAssigned', message: why });
+  const pending = isOpen ? undefined : (misplaced ?? { reason: 'AddressNotAssigned', message: reason });
   const conditions: GatewayCondition[] = [
     { ...conditionUnless('Accepted', cause), status: isAccepted ? 'True' : 'False' },
     conditionUnless('Programmed', isAccepted ? pending : { reason: 'Invalid', message: cause!.message }),
@@ -197,18 +199,18 @@ export function listenerSetStatus(
   stamp: StatusStamp,
 ) {
   const isAccepted = isSetAccepted(set, seen);
-  const flaw = set.flaw ?? {
+  const problem = set.flaw ?? {
     reason: 'ListenersNotValid',
     message: 'one or more listeners are invalid; see their conditions',
   };
-  const { reason, message } = seen.every(isValid) ? { reason: 'Accepted', message: '' } : flaw;
+  const { reason, message } = seen.every(isValid) ? { reason: 'Accepted', message: '' } : problem;
   const waiting = { reason: 'Pending', message: 'the parent Gateway is not served yet' };
   const conditions: GatewayCondition[] = [
-    { type: 'Accepted', status: isAccepted ? 'True' : 'False', ...(isAccepted ? { reason, message } : flaw) },
+    { type: 'Accepted', status: isAccepted ? 'True' : 'False', ...(isAccepted ? { reason, message } : problem) },
     {
       type: 'Programmed',
       status: isAccepted && isOpen ? 'True' : 'False',
-      ...(!isAccepted ? flaw : isOpen ? { reason: 'Programmed', message: '' } : waiting),
+      ...(!isAccepted ? problem : isOpen ? { reason: 'Programmed', message: '' } : waiting),
     },
   ];
   return {

@@ -107,9 +107,9 @@ function resolveListener(
 ): ResolvedListener {
   const hostname = (listener.protocol !== 'TCP' && listener.hostname?.toLowerCase()) || '';
   const kinds = kindsOf(listener);
-  const asked = resolveClientValidation(sources, whose.gateway, gateway, listener);
-  const refused = rejectionOf(listener, hostname) ?? asked.refused;
-  const { certificates, flaw = asked.unresolved } = certificatesOf(sources, whose.owner, listener);
+  const validation = resolveClientValidation(sources, whose.gateway, gateway, listener);
+  const refused = rejectionOf(listener, hostname) ?? validation.refused;
+  const { certificates, flaw = validation.unresolved } = certificatesOf(sources, whose.owner, listener);
   const wrongKind = listener.allowedRoutes?.kinds?.find(
     ({ group = GATEWAY_GROUP, kind }) => group !== GATEWAY_GROUP || !kinds.some((one) => one === kind),
   );
@@ -123,8 +123,8 @@ function resolveListener(
     kinds,
     certificates,
     isUnusable: flaw !== undefined || kinds.length === 0,
-    ...(asked.clients && { clients: asked.clients }),
-    ...(asked.invited && { invited: asked.invited }),
+    ...(validation.clients && { clients: validation.clients }),
+    ...(validation.invited && { invited: validation.invited }),
     ...(refused && { refused }),
     ...(conflict && { conflict }),
     ...(unresolved && { unresolved }),
@@ -190,14 +190,14 @@ export function listenerConditions(seen: ResolvedListener): GatewayCondition[] {
   const { refused, conflict, unresolved, holder, misplaced, isUnusable, overlapping } = seen;
   const condition = (
     type: string,
-    flaw: ConditionCause | undefined,
+    problem: ConditionCause | undefined,
     good: string,
     isBad = false,
   ): GatewayCondition => ({
     type,
-    status: (flaw === undefined) === isBad ? 'False' : 'True',
-    reason: flaw?.reason ?? good,
-    message: flaw?.message ?? '',
+    status: (problem === undefined) === isBad ? 'False' : 'True',
+    reason: problem?.reason ?? good,
+    message: problem?.message ?? '',
   });
   const invalid =
     conflict ??

@@ -22,8 +22,8 @@ export function accessFilters(
   const { ingress, host, policies } = context;
   const policy = policies.of(host);
   const { filters, login, forwardAuth: auth } = ingress.settings.access;
-  const close = (why: string): undefined => {
-    draft.warn(ingress, 'NobodyMayPass', `${why}, so the paths of this Ingress return 503`);
+  const close = (reason: string): undefined => {
+    draft.warn(ingress, 'NobodyMayPass', `${reason}, so the paths of this Ingress return 503`);
   };
   if (isClosedByProblem(ingress.settings) || policy.closedBy === ingress) return undefined; // Already reported.
   if (policy.closedBy)

@@ -105,8 +105,8 @@ function addCanary(draft: IngressDraft, hosts: Map<string, HostRules>, ingress: 
       if (!main) {
         draft.warn(ingress, 'CanaryAlone', `the canary has no main Ingress: no other Ingress serves ${where}`);
       } else if (guardOf(canary) !== undefined && guardOf(main) === undefined) {
-        const why = `the canary receives no requests for ${where}: it has access rules, but only those of ${main.source} would apply, and it has none`;
-        draft.warn(ingress, 'CanaryRefused', why);
+        const reason = `the canary receives no requests for ${where}: it has access rules, but only those of ${main.source} would apply, and it has none`;
+        draft.warn(ingress, 'CanaryRefused', reason);
       } else hosts.get(host)!.set(key, { path, rules: withCanary(main, canary, ingress.settings.canary!) });
     }
 }
@@ -126,8 +126,8 @@ function addDefaultBackends(
     const paths = hosts.get(host);
     if (!paths || paths.has(keyOf(ROOT))) return;
     const id = `${idOf(ingress)}.default.${host || '-'}`;
-    const place = { ingress, host, policies, id, path: ROOT, written: { path: '/' } };
-    paths.set(keyOf(ROOT), { path: ROOT, rules: [ruleOf(draft, place, ingress.defaultBackend!)] });
+    const source = { ingress, host, policies, id, path: ROOT, written: { path: '/' } };
+    paths.set(keyOf(ROOT), { path: ROOT, rules: [ruleOf(draft, source, ingress.defaultBackend!)] });
   };
   for (const ingress of candidates) for (const host of hostNamesOf(ingress)) add(ingress, host);
   const catchAll = candidates.find(({ rules }) => !rules) ?? candidates[0];

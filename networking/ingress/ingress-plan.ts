@@ -11,8 +11,8 @@ export function planIngresses(sources: IngressSources): RoutingPlan {
   const ingresses = ownIngresses(sources);
   if (ingresses.length === 0) return { listeners: [], pools: {}, certificates: {}, notes: [] };
   for (const ingress of ingresses)
-    for (const flaw of ingress.settings.flaws)
-      draft.warn(ingress, flaw.closes ? 'NobodyMayPass' : 'AnnotationIgnored', describeAnnotationProblem(flaw));
+    for (const problem of ingress.settings.flaws)
+      draft.warn(ingress, problem.closes ? 'NobodyMayPass' : 'AnnotationIgnored', describeAnnotationProblem(problem));
   const tls = tlsOf(draft, ingresses);
   const policies = new HostPolicies(draft, ingresses, tls.securedHosts);
   const hosts = hostsOf(draft, ingresses, policies);

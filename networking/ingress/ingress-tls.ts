@@ -98,8 +98,8 @@ function passThrough(
     const [path] = http?.paths ?? [];
     if (!host || !path || names.has(host) || !isHostName(host)) continue;
     if (guardedHosts.has(host)) {
-      const why = `ssl-passthrough is not applied to ${host}: it would bypass the access rules of an Ingress of this host`;
-      draft.warn(ingress, 'PassthroughRefused', why);
+      const reason = `ssl-passthrough is not applied to ${host}: it would bypass the access rules of an Ingress of this host`;
+      draft.warn(ingress, 'PassthroughRefused', reason);
       continue;
     }
     const targets = [targetOf(draft, ingress, path.backend, { protocol: 'tcp' })];

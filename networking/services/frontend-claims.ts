@@ -40,7 +40,7 @@ export class FrontendClaims {
   put(service: string, frontends: readonly Frontend[]): void {
     const names = new Set([...(this.#frontendsByService.get(service) ?? []), ...frontends].map(frontendName));
     // An address may be both a load balancer IP, with source ranges, and an external IP, without. The first one wins.
-    const wanted = new Map(frontends.toReversed().map((front) => [frontendName(front), front]));
+    const wanted = new Map(frontends.toReversed().map((frontend) => [frontendName(frontend), frontend]));
     for (const name of names) this.#claim(name, service, wanted.get(name));
     if (frontends.length > 0) this.#frontendsByService.set(service, frontends);
     else this.#frontendsByService.delete(service);

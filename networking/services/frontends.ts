@@ -102,10 +102,10 @@ function sourcesFor(address: string, ranges: readonly string[] = []): Pick<Front
 const isApi = (api: ApiRoute | undefined, address: string, { port }: Port): api is ApiRoute =>
   api?.host === address && api.port === port;
 
-function clusterFrontend(service: ServiceItem, port: Port, address: string, ends: ChosenEndpoints): Frontend {
+function clusterFrontend(service: ServiceItem, port: Port, address: string, endpoints: ChosenEndpoints): Frontend {
   const isLocal = service.internalPolicy === 'Local';
-  const frontend = frontendAt(service, port, { kind: 'clusterIP', address }, isLocal && ends.isServed);
-  return { ...frontend, ends: isLocal ? ends.here : ends.anywhere };
+  const frontend = frontendAt(service, port, { kind: 'clusterIP', address }, isLocal && endpoints.isServed);
+  return { ...frontend, ends: isLocal ? endpoints.here : endpoints.anywhere };
 }
 
 /** A frontend for external clients. */
@@ -113,11 +113,11 @@ function externalFrontend(
   service: ServiceItem,
   port: Port,
   at: Pick<Frontend, 'kind' | 'address'>,
-  ends: ChosenEndpoints,
+  endpoints: ChosenEndpoints,
 ): Frontend {
-  const frontend = frontendAt(service, port, at, service.externalPolicy === 'Local' && ends.isServed);
-  if (service.externalPolicy !== 'Local') return { ...frontend, ends: ends.anywhere };
-  return { ...frontend, ends: ends.here, endsFromInside: ends.anywhere };
+  const frontend = frontendAt(service, port, at, service.externalPolicy === 'Local' && endpoints.isServed);
+  if (service.externalPolicy !== 'Local') return { ...frontend, ends: endpoints.anywhere };
+  return { ...frontend, ends: endpoints.here, endsFromInside: endpoints.anywhere };
 }
 
 const frontendAt = (
@@ -150,8 +150,10 @@ function chosen(
   const all = [...unique.values()];
   // The cluster DNS Service lists its own address as an endpoint: each node answers there itself until pods do.
   const others = all.filter((end) => end.address !== address);
-  const ends = chooseEndpoints(others, node);
-  return ends.isServed || node.isDnsExternal || others.length === all.length ? ends : chooseEndpoints(all, node);
+  const endpoints = chooseEndpoints(others, node);
+  return endpoints.isServed || node.isDnsExternal || others.length === all.length
+    ? endpoints
+    : chooseEndpoints(all, node);
 }
 
 function candidatesOf({ ports, ends }: EndpointSliceItem, { name, protocol }: Port): CandidateEndpoint[] {

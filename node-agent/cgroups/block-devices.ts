@@ -15,8 +15,8 @@ export class BlockDevices {
   }
 
   /** Returns the device that holds a directory, such as `/dev/sda1`, or the mount source of a diskless file system. */
-  holding(folder: string): string {
-    const { dev } = statSync(folder, { bigint: true });
+  holding(directory: string): string {
+    const { dev } = statSync(directory, { bigint: true });
     // Decodes the bit layout of the C library's makedev().
     const major = ((dev >> 8n) & 0xfffn) | ((dev >> 32n) & ~0xfffn);
     const minor = (dev & 0xffn) | ((dev >> 12n) & ~0xffn);

@@ -24,19 +24,19 @@ const UNBOUNDED_BYTES_MIN = 2 ** 62;
 type Settings = Readonly<Record<string, string>>;
 
 /** cgroup v1 has a separate hierarchy for each controller. */
-function legacySettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
+function legacySettings(directory: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
   return {
-    [`cpu${folder}/cpu.shares`]: String(cpuSharesOf(cpuMillis)),
-    [`cpu${folder}/cpu.cfs_quota_us`]: String(cpuQuotaOf(cpuMillisMax ?? 0) ?? -1),
-    [`memory${folder}/memory.limit_in_bytes`]: String(memoryBytesMax || -1),
+    [`cpu${directory}/cpu.shares`]: String(cpuSharesOf(cpuMillis)),
+    [`cpu${directory}/cpu.cfs_quota_us`]: String(cpuQuotaOf(cpuMillisMax ?? 0) ?? -1),
+    [`memory${directory}/memory.limit_in_bytes`]: String(memoryBytesMax || -1),
   };
 }
 
-function unifiedSettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
+function unifiedSettings(directory: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
   return {
-    [`${folder}/cpu.weight`]: String(cpuWeightOf(cpuSharesOf(cpuMillis))),
-    [`${folder}/cpu.max`]: `${cpuQuotaOf(cpuMillisMax ?? 0) ?? 'max'} ${PERIOD_MICROS}`,
-    [`${folder}/memory.max`]: String(memoryBytesMax || 'max'),
+    [`${directory}/cpu.weight`]: String(cpuWeightOf(cpuSharesOf(cpuMillis))),
+    [`${directory}/cpu.max`]: `${cpuQuotaOf(cpuMillisMax ?? 0) ?? 'max'} ${PERIOD_MICROS}`,
+    [`${directory}/memory.max`]: String(memoryBytesMax || 'max'),
   };
 }
 
@@ -63,10 +63,10 @@ export async function applyPodCgroups(pods: readonly PodCgroup[], mount = MOUNT)
   const isUnified = existsSync(join(mount, 'cgroup.controllers'));
   const tiers = new Set<string>();
   for (const { parent, share } of pods) {
-    const folder = podCgroupPath(parent);
-    await write(mount, isUnified ? unifiedSettings(folder, share) : legacySettings(folder, share));
-    if (isUnified) await enableGroupOomKill(join(mount, folder));
-    tiers.add(dirname(folder));
+    const directory = podCgroupPath(parent);
+    await write(mount, isUnified ? unifiedSettings(directory, share) : legacySettings(directory, share));
+    if (isUnified) await enableGroupOomKill(join(mount, directory));
+    tiers.add(dirname(directory));
   }
   for (const tier of tiers) await updateQosWeight(mount, tier, isUnified);
 }
@@ -85,8 +85,8 @@ async function write(mount: string, settings: Settings): Promise<void> {
 /**
  * Makes the OOM killer kill a whole container rather than one process, since a partly killed application is of no use.
  */
-async function enableGroupOomKill(folder: string): Promise<void> {
-  for (const name of directoriesIn(folder)) await write(folder, { [`${name}/memory.oom.group`]: '1' });
+async function enableGroupOomKill(directory: string): Promise<void> {
+  for (const name of directoriesIn(directory)) await write(directory, { [`${name}/memory.oom.group`]: '1' });
 }
 
 /**
@@ -118,9 +118,9 @@ function textOf(file: string): string | undefined {
   }
 }
 
-function directoriesIn(folder: string): readonly string[] {
+function directoriesIn(directory: string): readonly string[] {
   try {
-    return readdirSync(folder, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
+    return readdirSync(directory, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
   } catch {
     return [];
   }

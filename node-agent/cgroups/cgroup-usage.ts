@@ -51,47 +51,47 @@ export class CgroupUsage implements UsageReader {
   async pod(pod: MeteredPod, withDetails: boolean): Promise<PodUsage> {
     await nextTurn();
     const { cgroup, containers } = pod;
-    const folders = containers.map(({ state }) => (cgroup ? containerCgroupPath(cgroup, state.id) : undefined));
-    if (this.engine && !this.#isHere(folders[0])) return engineUsage(this.engine, pod);
+    const directories = containers.map(({ state }) => (cgroup ? containerCgroupPath(cgroup, state.id) : undefined));
+    if (this.engine && !this.#isHere(directories[0])) return engineUsage(this.engine, pod);
     return {
       whole: this.#group(cgroup && podCgroupPath(cgroup), withDetails),
-      containers: folders.map((folder) => this.#group(folder, withDetails)),
-      network: withDetails ? this.#networkOf(folders[0]) : [],
+      containers: directories.map((directory) => this.#group(directory, withDetails)),
+      network: withDetails ? this.#networkOf(directories[0]) : [],
     };
   }
 
   /** Returns a container's usage, or undefined if its cgroup is not on this machine. `cgroup` is the pod's cgroup. */
   container(cgroup: string, id: string): Usage | undefined {
-    const folder = containerCgroupPath(cgroup, id);
-    return this.#isHere(folder) ? this.#group(folder, false) : undefined;
+    const directory = containerCgroupPath(cgroup, id);
+    return this.#isHere(directory) ? this.#group(directory, false) : undefined;
   }
 
-  async disk(folder = this.dataFolder): Promise<DiskUsage> {
-    const { bsize, blocks, bavail, files, ffree } = await statfs(folder);
-    const device = this.#devices.holding(folder);
+  async disk(directory = this.dataFolder): Promise<DiskUsage> {
+    const { bsize, blocks, bavail, files, ffree } = await statfs(directory);
+    const device = this.#devices.holding(directory);
     return { device, capacityBytes: blocks * bsize, availableBytes: bavail * bsize, inodes: files, inodesFree: ffree };
   }
 
-  #isHere(folder: string | undefined): boolean {
-    return folder !== undefined && existsSync(this.#processesOf(folder));
+  #isHere(directory: string | undefined): boolean {
+    return directory !== undefined && existsSync(this.#processesOf(directory));
   }
 
-  #group(folder: string | undefined, withDetails: boolean): Usage {
-    const file = (...names: string[]) => (folder === undefined ? '' : textOf(path.join(this.mount, ...names)));
+  #group(directory: string | undefined, withDetails: boolean): Usage {
+    const file = (...names: string[]) => (directory === undefined ? '' : textOf(path.join(this.mount, ...names)));
     const nameDisks = (disks: ReadonlyMap<string, DiskCounts>) => this.#devices.named(disks);
     return this.#isUnified
-      ? unifiedUsage((name) => file(folder!, name), nameDisks, withDetails)
-      : legacyUsage((controller, name) => file(controller, folder!, name), nameDisks, withDetails);
+      ? unifiedUsage((name) => file(directory!, name), nameDisks, withDetails)
+      : legacyUsage((controller, name) => file(controller, directory!, name), nameDisks, withDetails);
   }
 
   /** A pod's containers share a network namespace, so the counters of any of their processes will do. */
-  #networkOf(folder: string | undefined): NetworkTraffic[] {
-    if (folder === undefined) return [];
-    const [first] = textOf(this.#processesOf(folder)).split('\n');
+  #networkOf(directory: string | undefined): NetworkTraffic[] {
+    if (directory === undefined) return [];
+    const [first] = textOf(this.#processesOf(directory)).split('\n');
     return first ? networkOf(textOf(`/proc/${first}/net/dev`)) : [];
   }
 
-  #processesOf(folder: string): string {
-    return path.join(this.mount, this.#isUnified ? '' : 'memory', folder, 'cgroup.procs');
+  #processesOf(directory: string): string {
+    return path.join(this.mount, this.#isUnified ? '' : 'memory', directory, 'cgroup.procs');
   }
 }

@@ -116,5 +116,5 @@ export interface UsageReader {
   machine(pods: readonly MeteredPod[], withDetails: boolean): Promise<MachineUsage>;
   pod(pod: MeteredPod, withDetails: boolean): Promise<PodUsage>;
   /** Returns the usage of the disk that holds a directory. Defaults to the disk with the pods' data. */
-  disk(folder?: string): Promise<DiskUsage>;
+  disk(directory?: string): Promise<DiskUsage>;
 }

@@ -55,13 +55,13 @@ export class CredentialProviders {
 
   async #loginsOf(provider: CredentialProvider, image: string): Promise<string> {
     const keys = keysOf(provider, image);
-    const kept = [...keys.values()].map((key) => this.#cache.get(key)).find(Boolean);
-    if (kept) return kept.logins;
+    const cached = [...keys.values()].map((key) => this.#cache.get(key)).find(Boolean);
+    if (cached) return cached.logins;
     const question = `${provider.program} ${image}`;
-    const asked =
+    const request =
       this.#pending.get(question) ?? this.#query(provider, image).finally(() => this.#pending.delete(question));
-    this.#pending.set(question, asked);
-    return asked;
+    this.#pending.set(question, request);
+    return request;
   }
 
   async #query(provider: CredentialProvider, image: string): Promise<string> {
@@ -74,12 +74,12 @@ export class CredentialProviders {
         );
       const logins = JSON.stringify({ auths: passwordsIn(answer) });
       const nanos = parseDuration(answer.cacheDuration ?? '')?.nanos;
-      const keptMs = nanos === undefined ? provider.cacheMs : Number(nanos) / 1e6;
-      this.#cache.set(key, { logins, untilMs: this.clock.monotonic() + keptMs });
+      const cachedMs = nanos === undefined ? provider.cacheMs : Number(nanos) / 1e6;
+      this.#cache.set(key, { logins, untilMs: this.clock.monotonic() + cachedMs });
       return logins;
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      this.logger.warn({ provider: provider.program, image, error: why }, 'image credential provider failed');
+      const reason = error instanceof Error ? error.message : String(error);
+      this.logger.warn({ provider: provider.program, image, error: reason }, 'image credential provider failed');
       return '';
     }
   }

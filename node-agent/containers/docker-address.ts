@@ -35,9 +35,9 @@ export function dockerOptions(address: DockerAddress) {
 }
 
 /** The client certificate and key exist only if the engine requires them. */
-function pemsOf(folder: string) {
+function pemsOf(directory: string) {
   const pem = (name: string) => {
-    const file = path.join(folder, name);
+    const file = path.join(directory, name);
     return existsSync(file) ? readFileSync(file) : undefined;
   };
   return { ca: pem('ca.pem'), cert: pem('cert.pem'), key: pem('key.pem') };

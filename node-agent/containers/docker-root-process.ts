@@ -83,14 +83,14 @@ export async function startRootProcess(
 }
 
 function containerOf(command: readonly string[], clusterId: string, isRootless: boolean): ContainerCreateOptions {
-  const bind = (folder: string, target = folder) => ({
+  const bind = (directory: string, target = directory) => ({
     Type: 'bind' as const,
-    Source: realpathSync(folder),
+    Source: realpathSync(directory),
     Target: target,
   });
   const programs = userland
-    .filter((folder) => existsSync(folder))
-    .map((folder) => ({ ...bind(folder), ReadOnly: true }));
+    .filter((directory) => existsSync(directory))
+    .map((directory) => ({ ...bind(directory), ReadOnly: true }));
   return {
     name: `troupe_root_${process.pid}_${++started}`,
     Image: PAUSE_IMAGE,

@@ -81,9 +81,9 @@ const byId = <T extends { readonly id: string }>(all: readonly T[]): ReadonlyMap
 /** Inspects the listed containers and omits those that have disappeared since. */
 async function present<T>(
   listed: readonly ContainerInfo[],
-  look: (one: ContainerInfo) => T | Promise<T | undefined>,
+  inspect: (one: ContainerInfo) => T | Promise<T | undefined>,
 ): Promise<T[]> {
-  const found: (T | undefined)[] = await Promise.all(listed.map(async (one) => look(one)));
+  const found: (T | undefined)[] = await Promise.all(listed.map(async (one) => inspect(one)));
   return found.filter((one) => one !== undefined);
 }
 
@@ -140,19 +140,19 @@ export class DockerRuntime implements ContainerRuntime {
     const isWhole = await this.options.interfaces?.wholeOnes?.();
     const sandboxOf = ({ Id, State, Labels }: ContainerInfo) => {
       const [known, address] = [this.listed.sandboxes.get(Id), Labels[labels.address]];
-      const isAsBefore = known?.running && State === 'running' && (address === undefined || isWhole?.(address));
-      return isAsBefore ? known : this.adopt(Id);
+      const isUnchanged = known?.running && State === 'running' && (address === undefined || isWhole?.(address));
+      return isUnchanged ? known : this.adopt(Id);
     };
     const containerOf = ({ Id, State }: ContainerInfo) => {
       const known = this.listed.containers.get(Id);
-      const isAsBefore = known?.state === 'exited' || (known?.state === 'running' && State === 'running');
-      return isAsBefore ? known : this.containers.find(Id);
+      const isUnchanged = known?.state === 'exited' || (known?.state === 'running' && State === 'running');
+      return isUnchanged ? known : this.containers.find(Id);
     };
     const sandboxes = await present(found.filter(isSandbox), sandboxOf);
-    const there = byId(sandboxes);
+    const existing = byId(sandboxes);
     const rest = found.filter((container) => !isSandbox(container));
-    if (!this.isAdopted) await this.guardStranded(rest, there);
-    for (const id of this.listed.sandboxes.keys()) if (!there.has(id)) this.options.hostPorts?.close(id);
+    if (!this.isAdopted) await this.guardStranded(rest, existing);
+    for (const id of this.listed.sandboxes.keys()) if (!existing.has(id)) this.options.hostPorts?.close(id);
     // Not awaited, since pods without host ports do not depend on it.
     this.options.hostPorts
       ?.apply()
@@ -163,7 +163,7 @@ export class DockerRuntime implements ContainerRuntime {
         ),
       );
     const containers = await present(rest, containerOf);
-    this.listed = { sandboxes: there, containers: byId(containers) };
+    this.listed = { sandboxes: existing, containers: byId(containers) };
     return { sandboxes, containers };
   }
 
@@ -257,8 +257,8 @@ export class DockerRuntime implements ContainerRuntime {
   /** Rereads the files every time, because users run `docker login` after a pull has failed. */
   async logins(reference: string): Promise<readonly string[]> {
     const { loginFiles = [], credentials } = this.options;
-    const kept = await Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
-    return [...kept, ...((await credentials?.loginsFor(reference)) ?? [])];
+    const loginTexts = await Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
+    return [...loginTexts, ...((await credentials?.loginsFor(reference)) ?? [])];
   }
 
   pullImage(reference: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void) {
@@ -312,11 +312,11 @@ export class DockerRuntime implements ContainerRuntime {
   watch(onEvent: (event: RuntimeEvent) => void, resync: () => void): { close(): void } {
     const { clock, logger } = this.options;
     const outOfMemory = new OutOfMemory(this.engine, this.stopper, clock);
-    const heard = (event: RuntimeEvent) => {
+    const handleEvent = (event: RuntimeEvent) => {
       if (event.kind === 'oom') void outOfMemory.heard(event.id);
       onEvent(event);
     };
-    const events = new DockerEvents(this.engine, this.owner, clock, logger, heard, resync);
+    const events = new DockerEvents(this.engine, this.owner, clock, logger, handleEvent, resync);
     this.watches.add(events);
     return {
       close: () => {

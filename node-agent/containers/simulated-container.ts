@@ -25,16 +25,16 @@ export interface SimulatedBehaviour {
  */
 export function behaviourOf(spec: ContainerSpec, initMs: number): SimulatedBehaviour {
   const label = (name: string) => spec.labels[SIMULATED_PREFIX + name];
-  const ends = spec.kind === 'init' && spec.labels[SIDECAR_LABEL] !== 'true';
+  const terminates = spec.kind === 'init' && spec.labels[SIDECAR_LABEL] !== 'true';
   return {
     startDelayMs: durationOf(label('start-delay')),
     stopDelayMs: durationOf(label('stop-delay')),
-    exitAfterMs: ends
+    exitAfterMs: terminates
       ? initMs
       : spec.kind === 'main'
         ? durationOf(label('exit-after') ?? defaultLifetime(spec))
         : undefined,
-    exitCode: Number(label(ends ? 'init-exit-code' : 'exit-code') ?? 0),
+    exitCode: Number(label(terminates ? 'init-exit-code' : 'exit-code') ?? 0),
     neverReady: label('never-ready') === 'true',
     unreadyHostPorts: spec.labels[UNREADY_PORTS_LABEL]?.split(',').map(Number) ?? [],
     startError: label('start-error'),
@@ -52,10 +52,12 @@ const defaultLifetime = ({ labels }: ContainerSpec): string | undefined =>
 
 /** Returns the labels that the agent sets on a container for `behaviourOf`. */
 export function simulatedLabels(pod: Pod, isSidecar: boolean): Readonly<Record<string, string>> {
-  const told = Object.entries(pod.metadata.annotations ?? {}).filter(([name]) => name.startsWith(SIMULATED_PREFIX));
+  const annotation = Object.entries(pod.metadata.annotations ?? {}).filter(([name]) =>
+    name.startsWith(SIMULATED_PREFIX),
+  );
   const isNeverReady = pod.metadata.annotations?.[`${SIMULATED_PREFIX}never-ready`] === 'true';
   return {
-    ...Object.fromEntries(told),
+    ...Object.fromEntries(annotation),
     ...(isSidecar && { [SIDECAR_LABEL]: 'true' }),
     ...(runsToCompletion(pod) && { [JOB_LABEL]: 'true' }),
     ...(isNeverReady && pod.spec.hostNetwork && { [UNREADY_PORTS_LABEL]: portsOf(pod).join(',') }),

@@ -39,10 +39,10 @@ export interface Choice {
 export function choiceOf(
   holdings: readonly DeviceAllocation[],
   healthy: readonly string[],
-  asking: AllocationKey,
+  key: AllocationKey,
 ): Choice {
-  const ofResource = holdings.filter(({ resource }) => resource === asking.resource);
-  const isOwn = ({ pod, isPassing }: DeviceAllocation) => pod === asking.pod && isPassing;
+  const ofResource = holdings.filter(({ resource }) => resource === key.resource);
+  const isOwn = ({ pod, isPassing }: DeviceAllocation) => pod === key.pod && isPassing;
   const taken = new Set(ofResource.filter((each) => !isOwn(each)).flatMap(({ ids }) => ids));
   const passing = new Set(ofResource.filter(isOwn).flatMap(({ ids }) => ids));
   const available = healthy.filter((id) => !taken.has(id));
@@ -64,8 +64,8 @@ export class DeviceCheckpoint {
     return this.#allocations;
   }
 
-  find(asking: AllocationKey): DeviceAllocation | undefined {
-    return this.#allocations.find((each) => isSame(each, asking));
+  find(key: AllocationKey): DeviceAllocation | undefined {
+    return this.#allocations.find((each) => isSame(each, key));
   }
 
   /** Resolves once the allocation is on disk. Only then may the container use the devices. */

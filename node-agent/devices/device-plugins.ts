@@ -81,12 +81,12 @@ export class DevicePlugins implements PluginKind {
   }
 
   /** Returns the same devices each time while the pod exists. Throws DeviceError or GrpcError. */
-  async grant(wish: DeviceRequest): Promise<readonly Granted[]> {
+  async grant(request: DeviceRequest): Promise<readonly Granted[]> {
     const granted: Granted[] = [];
-    for (const [resource, amount] of Object.entries(wish.amounts)) {
+    for (const [resource, amount] of Object.entries(request.amounts)) {
       const isKnown = this.#plugins.has(resource) || this.#checkpoint.all.some((each) => each.resource === resource);
       if (!isKnown || amount === 0) continue;
-      granted.push(await this.#mutex.take(resource, () => this.#grantOne(wish, resource, amount)));
+      granted.push(await this.#mutex.take(resource, () => this.#grantOne(request, resource, amount)));
     }
     return granted;
   }
@@ -95,12 +95,12 @@ export class DevicePlugins implements PluginKind {
     return this.#checkpoint.forget(pod);
   }
 
-  async #grantOne(wish: DeviceRequest, resource: string, amount: number): Promise<Granted> {
-    const { pod, container, isPassing } = wish;
-    const asking = { pod, container, resource };
+  async #grantOne(request: DeviceRequest, resource: string, amount: number): Promise<Granted> {
+    const { pod, container, isPassing } = request;
+    const key = { pod, container, resource };
     const plugin = this.#plugins.get(resource);
     if (!plugin) throw new DeviceError(`cannot allocate unregistered device ${resource}`);
-    const had = this.#checkpoint.find(asking);
+    const had = this.#checkpoint.find(key);
     if (had?.ids.every((id) => plugin.healthy.includes(id))) {
       await plugin.prepareStart(had.ids);
       return had.granted;
@@ -109,7 +109,7 @@ export class DevicePlugins implements PluginKind {
       throw new DeviceError(
         `previously allocated devices are no longer healthy; cannot allocate unhealthy devices ${resource}`,
       );
-    const { reused, available } = choiceOf(this.#checkpoint.all, plugin.healthy, asking);
+    const { reused, available } = choiceOf(this.#checkpoint.all, plugin.healthy, key);
     if (available.length < amount) {
       const counts = `Requested: ${amount}, Available: ${available.length}`;
       throw new DeviceError(`requested number of devices unavailable for ${resource}. ${counts}`);
@@ -118,7 +118,7 @@ export class DevicePlugins implements PluginKind {
     const preferred = await plugin.prefer(available, included, amount);
     const ids = [...new Set([...included, ...preferred, ...available])].slice(0, amount);
     const granted = await plugin.allocate(ids);
-    await this.#checkpoint.add({ ...asking, isPassing, ids, granted });
+    await this.#checkpoint.add({ ...key, isPassing, ids, granted });
     await plugin.prepareStart(ids);
     return granted;
   }

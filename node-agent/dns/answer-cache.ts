@@ -22,13 +22,13 @@ export class AnswerCache {
   constructor(private readonly clock: Clock) {}
 
   get(key: string): AgedAnswer | undefined {
-    const kept = this.#entries.get(key);
-    if (!kept) return undefined;
+    const cached = this.#entries.get(key);
+    if (!cached) return undefined;
     const nowMs = this.clock.monotonic();
     this.#drop(key);
-    if (nowMs >= kept.endMs) return undefined;
-    this.#put(key, kept);
-    return { message: kept.message, agedSeconds: Math.floor((nowMs - kept.atMs) / 1_000) };
+    if (nowMs >= cached.endMs) return undefined;
+    this.#put(key, cached);
+    return { message: cached.message, agedSeconds: Math.floor((nowMs - cached.atMs) / 1_000) };
   }
 
   add(key: string, message: Buffer, questionBytes: number): void {
@@ -41,9 +41,9 @@ export class AnswerCache {
       this.#drop(this.#entries.keys().next().value!);
   }
 
-  #put(key: string, kept: CacheEntry): void {
-    this.#entries.set(key, kept);
-    this.#bytes += kept.message.length;
+  #put(key: string, cached: CacheEntry): void {
+    this.#entries.set(key, cached);
+    this.#bytes += cached.message.length;
   }
 
   #drop(key: string): void {
@@ -56,14 +56,14 @@ export class AnswerCache {
 function secondsToLive(message: Buffer, questionBytes: number): number {
   const code = message[3]! & 0xf;
   if (code !== responseCodes.noError && code !== responseCodes.nameError) return 0;
-  const places = recordOffsets(message, HEADER_BYTES + questionBytes) ?? [];
-  const lives = places
+  const records = recordOffsets(message, HEADER_BYTES + questionBytes) ?? [];
+  const ttls = records
     .filter(({ type }) => type !== recordTypes.OPT)
     .map(({ type, ttlAt, end }) => {
       const seconds = message.readUInt32BE(ttlAt);
       return type === recordTypes.SOA ? Math.min(seconds, message.readUInt32BE(end - 4)) : seconds;
     });
-  const isYes = places.some(({ section }) => section === 'answer');
-  if (!isYes && !places.some(({ type }) => type === recordTypes.SOA)) return 0;
-  return Math.min(dnsLimits.cacheSecondsMax, ...lives);
+  const isYes = records.some(({ section }) => section === 'answer');
+  if (!isYes && !records.some(({ type }) => type === recordTypes.SOA)) return 0;
+  return Math.min(dnsLimits.cacheSecondsMax, ...ttls);
 }

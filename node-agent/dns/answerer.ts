@@ -52,9 +52,9 @@ export function answerOf(records: ClusterRecords, zone: Zone, name: string, type
     if (!owner.endsWith(`.${zone.domain}`)) return { code: responseCodes.noError, answers, leadsTo: owner };
     found = lookUp(records, zone, owner);
   }
-  const told = found ? recordsOf(found, owner, type) : { answers: [] };
-  answers.push(...told.answers);
-  if (answers.length > 0) return { code: responseCodes.noError, answers, additionals: told.additionals };
+  const result = found ? recordsOf(found, owner, type) : { answers: [] };
+  answers.push(...result.answers);
+  if (answers.length > 0) return { code: responseCodes.noError, answers, additionals: result.additionals };
   const code = found ? responseCodes.noError : responseCodes.nameError;
   return { code, answers, authority: [soaOf(records, zone)] };
 }
@@ -118,20 +118,20 @@ function ofService(service: NamedService, full: string, below: readonly string[]
     const services = ports.flatMap(({ port }) => service.addresses.map((address) => ({ port, address, target: full })));
     return { addresses: service.addresses, services };
   }
-  const ends = service.ends.filter(
+  const endpoints = service.ends.filter(
     (end) => (endLabel === undefined || labelOf(end) === endLabel) && (below.length < 2 || end.ports.some(isWanted)),
   );
-  return ends.length > 0 ? ofEndpoints(ends, full, isWanted) : undefined;
+  return endpoints.length > 0 ? ofEndpoints(endpoints, full, isWanted) : undefined;
 }
 
 function ofEndpoints(
-  ends: readonly NamedEndpoint[],
+  endpoints: readonly NamedEndpoint[],
   full: string,
   isWanted: (port: NamedPort) => boolean,
 ): NameRecords {
   return {
-    addresses: [...new Set(ends.map(({ address }) => address))],
-    services: ends.flatMap((end) =>
+    addresses: [...new Set(endpoints.map(({ address }) => address))],
+    services: endpoints.flatMap((end) =>
       end.ports.filter(isWanted).map(({ port }) => ({ port, address: end.address, target: `${labelOf(end)}.${full}` })),
     ),
   };

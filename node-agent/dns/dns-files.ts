@@ -6,6 +6,6 @@ const records = 'dns-records.json';
 
 export const dnsFiles: readonly string[] = [address, records];
 
-export const addressFile = (dataFolder: string): string => path.join(dataFolder, address);
+export const addressFile = (dataDirectory: string): string => path.join(dataDirectory, address);
 
-export const recordsFile = (dataFolder: string): string => path.join(dataFolder, records);
+export const recordsFile = (dataDirectory: string): string => path.join(dataDirectory, records);

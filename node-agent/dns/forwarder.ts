@@ -40,16 +40,16 @@ export class Forwarder {
   }
 
   /** `name` must be lowercase. */
-  async ask(name: string, asked: UpstreamQuery): Promise<AgedAnswer | NoAnswer> {
+  async ask(name: string, query: UpstreamQuery): Promise<AgedAnswer | NoAnswer> {
     const probed = this.#probes.get(name);
     if (probed) return this.#onLoop(probed);
-    const key = `${asked.question.toString('latin1').toLowerCase()}${asked.checkingDisabled}${asked.wantsSignatures}`;
-    const kept = this.#cache.get(key);
-    if (kept) return kept;
+    const key = `${query.question.toString('latin1').toLowerCase()}${query.checkingDisabled}${query.wantsSignatures}`;
+    const cached = this.#cache.get(key);
+    if (cached) return cached;
     let answer = this.#pending.get(key);
     if (!answer) {
       if (this.#pending.size >= dnsLimits.questionsMax) return 'silence';
-      answer = this.#queryServers(name, asked, key).finally(() => this.#pending.delete(key));
+      answer = this.#queryServers(name, query, key).finally(() => this.#pending.delete(key));
       this.#pending.set(key, answer);
     }
     const message = await answer;
@@ -57,16 +57,16 @@ export class Forwarder {
   }
 
   /** If a server returns a failure, the next one is tried. If all fail, the first failure is returned. */
-  async #queryServers(name: string, asked: UpstreamQuery, key: string): Promise<Buffer | NoAnswer> {
+  async #queryServers(name: string, query: UpstreamQuery, key: string): Promise<Buffer | NoAnswer> {
     const servers = await this.parts.servers.serversFor(name);
     if (servers.length === 0) return 'nobody';
     let failure: Buffer | undefined;
     for (const server of this.#inOrder(servers)) {
-      const message = await this.#exchange(server, asked);
+      const message = await this.#exchange(server, query);
       if (!message) continue;
       const code = message[3]! & 0xf;
       if (code === responseCodes.noError || code === responseCodes.nameError) {
-        this.#cache.add(key, message, asked.question.length);
+        this.#cache.add(key, message, query.question.length);
         return message;
       }
       failure ??= message;
@@ -81,14 +81,14 @@ export class Forwarder {
       const rest = this.#penalties.get(textOf(server));
       return rest && rest.untilMs > nowMs ? rest : undefined;
     };
-    const asked = servers.filter((server) => !restOf(server)?.isLoop);
-    return [...asked.filter((server) => !restOf(server)), ...asked.filter((server) => restOf(server))];
+    const candidates = servers.filter((server) => !restOf(server)?.isLoop);
+    return [...candidates.filter((server) => !restOf(server)), ...candidates.filter((server) => restOf(server))];
   }
 
-  async #exchange(server: UpstreamServer, asked: UpstreamQuery): Promise<Buffer | undefined> {
+  async #exchange(server: UpstreamServer, query: UpstreamQuery): Promise<Buffer | undefined> {
     const [high = 0, low = 0] = this.parts.random.bytes(2);
     try {
-      const message = await this.parts.exchange(server, upstreamQuery((high << 8) | low, asked), asked.question.length);
+      const message = await this.parts.exchange(server, upstreamQuery((high << 8) | low, query), query.question.length);
       this.#penalties.delete(textOf(server));
       return message;
     } catch (error) {

@@ -62,7 +62,7 @@ const sections = ['answer', 'authority', 'additional'] as const;
  * running time is bounded by the message length, regardless of its counts.
  */
 export function recordOffsets(message: Buffer, at: number): RecordOffsets[] | undefined {
-  const places: RecordOffsets[] = [];
+  const records: RecordOffsets[] = [];
   for (const [index, section] of sections.entries()) {
     for (let left = message.readUInt16BE(6 + 2 * index); left > 0; left--) {
       const nameEnd = endOfName(message, at);
@@ -70,9 +70,9 @@ export function recordOffsets(message: Buffer, at: number): RecordOffsets[] | un
       const dataAt = nameEnd + 10;
       const end = dataAt + message.readUInt16BE(nameEnd + 8);
       if (end > message.length) return undefined;
-      places.push({ section, start: at, type: message.readUInt16BE(nameEnd), ttlAt: nameEnd + 4, dataAt, end });
+      records.push({ section, start: at, type: message.readUInt16BE(nameEnd), ttlAt: nameEnd + 4, dataAt, end });
       at = end;
     }
   }
-  return places;
+  return records;
 }

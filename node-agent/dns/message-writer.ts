@@ -90,9 +90,9 @@ class MessageWriter {
   #name(name: string, mayPoint = true): void {
     const start = this.#at;
     for (let rest = name; rest !== ''; rest = rest.slice(rest.indexOf('.') + 1 || rest.length)) {
-      const place = mayPoint ? this.#offsets.get(rest) : undefined;
-      if (place !== undefined) {
-        this.#words(0xc000 | place);
+      const offset = mayPoint ? this.#offsets.get(rest) : undefined;
+      if (offset !== undefined) {
+        this.#words(0xc000 | offset);
         return this.#remember(name, start);
       }
       this.#text(rest.split('.', 1)[0]!);

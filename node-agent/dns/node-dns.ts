@@ -54,15 +54,15 @@ export class NodeDns {
   }
 
   /** Rejects with advice for the user if no address can be bound. */
-  static async open(parts: NodeDnsDependencies): Promise<NodeDns> {
-    const { dataFolder, address } = parts;
+  static async open(deps: NodeDnsDependencies): Promise<NodeDns> {
+    const { dataFolder, address } = deps;
     const before = await loadDnsAddress(dataFolder); // Running pods have it in their resolv.conf.
     const routes = await machineRoutes();
     // Using an address from a host network would make its real owner unreachable from this machine.
     const isFree = (one: string) => one !== address || !networkInTheWay(parseIpRange(`${one}/32`)!, routes);
     let failure: unknown;
     for (const candidate of new Set([...(before ? [before] : []), address, ...FALLBACK_ADDRESSES].filter(isFree))) {
-      const dns = new NodeDns(parts, candidate);
+      const dns = new NodeDns(deps, candidate);
       try {
         dns.#server = await OwnServer.start(candidate, (message, overTcp) => dns.#reply(message, overTcp));
         await dns.#firewall.start();
@@ -77,12 +77,12 @@ export class NodeDns {
   }
 
   /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
-  async answerFrom(heard: FeedSubscriptions, edgeAt?: (name: string) => string | undefined): Promise<void> {
+  async answerFrom(subscriptions: FeedSubscriptions, edgeAt?: (name: string) => string | undefined): Promise<void> {
     const { clock, dataFolder, domain, upstream } = this.parts;
     const feeds = {
-      services: heard.hear(serviceFeed),
-      ends: heard.hear(endpointSliceFeed),
-      namespaces: heard.hear(namespaceFeed),
+      services: subscriptions.hear(serviceFeed),
+      ends: subscriptions.hear(endpointSliceFeed),
+      namespaces: subscriptions.hear(namespaceFeed),
     };
     this.#persisted = await PersistedFeeds.open(feeds, { ...this.parts, file: recordsFile(dataFolder) });
     this.#resolver = new Resolver({

@@ -5,7 +5,7 @@
 import { runExecutable } from '../network/executables.js';
 
 /** The messages of older and newer kernels. */
-const alreadyThere = /File exists|already assigned/;
+const alreadyExists = /File exists|already assigned/;
 
 const ip = (verb: 'add' | 'delete', address: string) =>
   runExecutable('ip', ['address', verb, `${address}/32`, 'dev', 'lo', 'scope', 'host']);
@@ -16,7 +16,7 @@ export async function addOwnAddress(address: string): Promise<boolean> {
     await ip('add', address);
     return true;
   } catch (error) {
-    if (alreadyThere.test((error as Error).message)) return false;
+    if (alreadyExists.test((error as Error).message)) return false;
     throw error;
   }
 }

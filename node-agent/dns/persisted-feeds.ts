@@ -44,14 +44,14 @@ export class PersistedFeeds {
     for (const feed of [feeds.services, feeds.ends, feeds.namespaces]) feed.onChange(() => this.#saveLater());
   }
 
-  static async open(heard: LiveRecords, parts: PersistedFeedsDependencies): Promise<PersistedFeeds> {
-    const saved = await load(parts.file);
+  static async open(live: LiveRecords, deps: PersistedFeedsDependencies): Promise<PersistedFeeds> {
+    const saved = await load(deps.file);
     const feeds = {
-      services: new SavedUntilLive(heard.services, saved?.services),
-      ends: new SavedUntilLive(heard.ends, saved?.ends),
-      namespaces: new SavedUntilLive(heard.namespaces, saved?.namespaces),
+      services: new SavedUntilLive(live.services, saved?.services),
+      ends: new SavedUntilLive(live.ends, saved?.ends),
+      namespaces: new SavedUntilLive(live.namespaces, saved?.namespaces),
     };
-    return new PersistedFeeds(feeds, parts);
+    return new PersistedFeeds(feeds, deps);
   }
 
   /** Saves pending changes first. */

@@ -42,9 +42,9 @@ export function readQuery(message: Buffer): DnsQuery | RefusedQuery | undefined 
   const name = nameEnd === undefined ? undefined : nameOf(message.subarray(HEADER_BYTES, nameEnd));
   if (message.readUInt16BE(4) !== 1 || nameEnd === undefined || name === undefined || nameEnd + 4 > message.length)
     return refused(responseCodes.formatError);
-  const places = recordOffsets(message, nameEnd + 4);
-  if (!places) return refused(responseCodes.formatError);
-  const option = places.find(({ type }) => type === recordTypes.OPT);
+  const records = recordOffsets(message, nameEnd + 4);
+  if (!records) return refused(responseCodes.formatError);
+  const option = records.find(({ type }) => type === recordTypes.OPT);
   if (option && message[option.ttlAt + 1] !== 0) return refused(responseCodes.badVersion);
   return {
     id,

@@ -29,19 +29,19 @@ export function udpLimit({ edns }: DnsQuery): number {
  */
 export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedSeconds = 0): Buffer | undefined {
   const questionEnd = HEADER_BYTES + query.question.length;
-  const places = whole.length < questionEnd ? undefined : recordOffsets(whole, questionEnd);
-  if (!places) return undefined;
+  const records = whole.length < questionEnd ? undefined : recordOffsets(whole, questionEnd);
+  if (!records) return undefined;
   const room = Math.min(limitBytes, MESSAGE_BYTES_MAX) - (query.edns ? OPTION_BYTES : 0);
-  const kept = untilFull(places, room);
+  const kept = untilFull(records, room);
   const end = kept.at(-1)?.end ?? questionEnd;
   const reply = Buffer.alloc(end + (query.edns ? OPTION_BYTES : 0));
   whole.copy(reply, 0, 0, end);
   query.question.copy(reply, HEADER_BYTES);
-  const lacksAnswers = places.some((place) => place.section === 'answer' && place.end > end);
+  const lacksAnswers = records.some((record) => record.section === 'answer' && record.end > end);
   reply.writeUInt16BE(query.id, 0);
   reply.writeUInt16BE(whole.readUInt16BE(2) | (lacksAnswers ? flagBits.truncated : 0), 2);
   for (const [index, section] of (['answer', 'authority', 'additional'] as const).entries())
-    reply.writeUInt16BE(kept.filter((place) => place.section === section).length, 6 + 2 * index);
+    reply.writeUInt16BE(kept.filter((record) => record.section === section).length, 6 + 2 * index);
   for (const { ttlAt } of kept) reply.writeUInt32BE(Math.max(0, whole.readUInt32BE(ttlAt) - agedSeconds), ttlAt);
   if (query.edns) addOption(reply, end, query.edns.wantsSignatures);
   return reply;
@@ -51,9 +51,9 @@ export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedS
  * Returns the records that fit, stopping at the OPT record. OPT is hop-by-hop, so ours replaces it; later records are
  * not needed.
  */
-function untilFull(places: readonly RecordOffsets[], room: number): readonly RecordOffsets[] {
-  const left = places.findIndex(({ type, end }) => end > room || type === recordTypes.OPT);
-  return left === -1 ? places : places.slice(0, left);
+function untilFull(records: readonly RecordOffsets[], room: number): readonly RecordOffsets[] {
+  const left = records.findIndex(({ type, end }) => end > room || type === recordTypes.OPT);
+  return left === -1 ? records : records.slice(0, left);
 }
 
 function addOption(reply: Buffer, at: number, wantsSignatures: boolean, highCode = 0): void {

@@ -63,11 +63,11 @@ export class Resolver {
   async #served(query: DnsQuery, address: string, limitBytes: number): Promise<Buffer | undefined> {
     const { name } = query;
     const question = questionOf(name, recordTypes.A);
-    const told = isLocal(name)
+    const result = isLocal(name)
       ? 'nobody'
       : await this.parts.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
-    if (told === 'silence') return unanswered(query, told);
-    if (told !== 'nobody' && isSomewhere(told.message, question.length, name))
+    if (result === 'silence') return unanswered(query, result);
+    if (result !== 'nobody' && isSomewhere(result.message, question.length, name))
       return this.#forwarded(query, limitBytes);
     const answers = query.type === recordTypes.A ? [{ name, type: 'A' as const, address }] : [];
     return fitted(query, writeAnswer(query, { code: responseCodes.noError, answers }, TTL_SECONDS), limitBytes);
@@ -88,9 +88,9 @@ export class Resolver {
     const name = own.leadsTo!;
     if (!isForAddress(query)) return fitted(query, writeAnswer(query, own, TTL_SECONDS), limitBytes);
     const question = questionOf(name, query.type);
-    const told = await this.parts.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
-    if (told === 'silence') return unanswered(query, told);
-    const addresses = told === 'nobody' ? [] : addressesIn(told.message, question.length, name, query.type);
+    const result = await this.parts.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
+    if (result === 'silence') return unanswered(query, result);
+    const addresses = result === 'nobody' ? [] : addressesIn(result.message, question.length, name, query.type);
     const answers = [...own.answers, ...addresses];
     return fitted(query, writeAnswer(query, { ...own, answers }, TTL_SECONDS), limitBytes);
   }
@@ -116,14 +116,14 @@ function isSomewhere(message: Buffer, questionBytes: number, name: string): bool
  * Without upstream servers, only cluster names exist, so NXDOMAIN stops the client from retrying. Otherwise returns
  * SERVFAIL.
  */
-function unanswered(query: DnsQuery, why: NoAnswer): Buffer {
-  return codeOnly({ ...query, code: why === 'nobody' ? responseCodes.nameError : responseCodes.serverFailure });
+function unanswered(query: DnsQuery, reason: NoAnswer): Buffer {
+  return codeOnly({ ...query, code: reason === 'nobody' ? responseCodes.nameError : responseCodes.serverFailure });
 }
 
 /** Extracts the addresses of a response as records of `name`, flattening any CNAME chain. */
 function addressesIn(message: Buffer, questionBytes: number, name: string, wanted: number): DnsRecord[] {
-  const places = recordOffsets(message, HEADER_BYTES + questionBytes) ?? [];
-  return places
+  const records = recordOffsets(message, HEADER_BYTES + questionBytes) ?? [];
+  return records
     .filter(({ section, type }) => section === 'answer' && type === wanted)
     .flatMap(({ dataAt, end }): DnsRecord[] => {
       const data = message.subarray(dataAt, end);

@@ -4,12 +4,12 @@ import { isIPv4 } from 'node:net';
 import { FileText } from '../housekeeping/persisted-text.js';
 import { addressFile } from './dns-files.js';
 
-export async function loadDnsAddress(dataFolder: string): Promise<string | undefined> {
-  const text = await readFile(addressFile(dataFolder), 'utf8').catch(() => '');
+export async function loadDnsAddress(dataDirectory: string): Promise<string | undefined> {
+  const text = await readFile(addressFile(dataDirectory), 'utf8').catch(() => '');
   return isIPv4(text.trim()) ? text.trim() : undefined;
 }
 
 /** Replaces the file atomically, because a crash would otherwise lose the address that running pods query. */
-export async function saveDnsAddress(dataFolder: string, address: string): Promise<void> {
-  await new FileText(addressFile(dataFolder)).write(`${address}\n`);
+export async function saveDnsAddress(dataDirectory: string, address: string): Promise<void> {
+  await new FileText(addressFile(dataDirectory)).write(`${address}\n`);
 }

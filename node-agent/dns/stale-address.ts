@@ -7,8 +7,8 @@ import { OwnServer } from './own-server.js';
  * Call this only after the agent of this data directory has exited. An address on which something listens now belongs
  * to another cluster and stays.
  */
-export async function removeStaleDnsAddress(dataFolder: string): Promise<void> {
-  const address = await loadDnsAddress(dataFolder);
+export async function removeStaleDnsAddress(dataDirectory: string): Promise<void> {
+  const address = await loadDnsAddress(dataDirectory);
   if (address === undefined) return;
   try {
     const server = await OwnServer.start(address, async () => undefined);

@@ -36,14 +36,14 @@ export class FeedSubscriptions {
   hear<Item>(feed: FeedName<Item>): SubscribedFeed<Item> {
     const known = this.#feeds.get(feed.name);
     if (known) return known as SubscribedFeed<Item>; // Created below from the same feed declaration.
-    const heard = new SubscribedFeed(feed);
-    this.#feeds.set(feed.name, heard);
-    if (!feed.project) return heard;
+    const subscribed = new SubscribedFeed(feed);
+    this.#feeds.set(feed.name, subscribed);
+    if (!feed.project) return subscribed;
     const subscription = this.parts.bus.subscribe(nodesSubject(feed.name), (message) => {
-      if (!heard.hear(message as FeedDifference<Item> | FeedSnapshot<Item>)) this.#scheduleEarlyHeartbeat();
+      if (!subscribed.hear(message as FeedDifference<Item> | FeedSnapshot<Item>)) this.#scheduleEarlyHeartbeat();
     });
     this.#subscriptions.set(feed.name, subscription);
-    return heard;
+    return subscribed;
   }
 
   /** The position of each feed's copy, for a heartbeat. Undefined if no feed is in use. */
@@ -80,7 +80,7 @@ export class FeedSubscriptions {
   /** Records the names of the feeds that the control plane serves, from a heartbeat response. */
   setFollowed(names: readonly string[] | undefined): void {
     this.areUnsupported = names === undefined;
-    for (const [name, heard] of this.#feeds) heard.setFollowed(names?.includes(name) ?? false);
+    for (const [name, subscription] of this.#feeds) subscription.setFollowed(names?.includes(name) ?? false);
   }
 
   /** Applies a feed message that was addressed to this node only. */

@@ -6,10 +6,10 @@ import type { SubscribedFeed } from './subscribed-feed.js';
 const WAIT_MS = 3_000;
 
 export function waitForFeed(
-  heard: Pick<SubscribedFeed<unknown>, 'position' | 'onChange'>,
+  subscription: Pick<SubscribedFeed<unknown>, 'position' | 'onChange'>,
   clock: Clock,
 ): Promise<void> {
-  if (heard.position !== INITIAL_POSITION) return Promise.resolve();
+  if (subscription.position !== INITIAL_POSITION) return Promise.resolve();
   return new Promise((resolve) => {
     const done = () => {
       timer.cancel();
@@ -17,6 +17,6 @@ export function waitForFeed(
       resolve();
     };
     const timer = clock.after(WAIT_MS, done);
-    const end = heard.onChange(done);
+    const end = subscription.onChange(done);
   });
 }

@@ -45,9 +45,9 @@ export class ImageManager {
     const nowMs = clock.monotonic();
     if (nowMs - this.#cleanedMs < CLEANED_EVERY_MS) return;
     this.#cleanedMs = nowMs;
-    const why = await this.cleaner.keepRoom().catch((error: Error) => error);
-    if (typeof why === 'string') event('Warning', 'FreeDiskSpaceFailed', why);
-    const failure = typeof why === 'string' ? why : why?.message;
+    const reason = await this.cleaner.keepRoom().catch((error: Error) => error);
+    if (typeof reason === 'string') event('Warning', 'FreeDiskSpaceFailed', reason);
+    const failure = typeof reason === 'string' ? reason : reason?.message;
     if (failure !== undefined) logger.warn({ error: failure }, 'image garbage collection failed');
     if (failure !== undefined && this.#hasFailed) event('Warning', 'ImageGCFailed', failure);
     this.#hasFailed = failure !== undefined;

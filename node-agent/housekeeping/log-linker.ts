@@ -45,8 +45,8 @@ export class LogLinker {
         `Another kubelet writes its logs to ${wanted}/pods, so the links to Troupe's container logs are in ${spare}.`,
       );
     const root = isTaken ? spare : wanted;
-    const engineFolder = agent.runtime.logFile?.('');
-    if (engineFolder) await removeDeadLinks(root, engineFolder);
+    const engineDirectory = agent.runtime.logFile?.('');
+    if (engineDirectory) await removeDeadLinks(root, engineDirectory);
     return new LogLinks(root);
   }
 }

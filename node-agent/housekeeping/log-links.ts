@@ -43,35 +43,35 @@ export class LogLinks {
 
 /** `pods/default_web-0_<uid>/app/0.log` and `containers/web-0_default_app-<id>.log`. */
 export function linksOf({ id, name, attempt, pod }: LoggedContainer): readonly [string, string] {
-  const folder = `${pod.namespace}_${pod.name}_${pod.uid}`;
+  const directory = `${pod.namespace}_${pod.name}_${pod.uid}`;
   const flat = `${pod.name}_${pod.namespace}_${name}-${id}`.slice(0, NAME_MAX - SUFFIX.length);
-  return [path.join('pods', folder, name, `${attempt}${SUFFIX}`), path.join('containers', flat + SUFFIX)];
+  return [path.join('pods', directory, name, `${attempt}${SUFFIX}`), path.join('containers', flat + SUFFIX)];
 }
 
 /** Replaces a link with another target, which is left over from an earlier container. */
-async function link(target: string, place: string): Promise<void> {
-  const known = await readlink(place).catch(() => undefined);
+async function link(target: string, linkPath: string): Promise<void> {
+  const known = await readlink(linkPath).catch(() => undefined);
   if (known === target) return;
-  if (known !== undefined) await unlink(place);
-  await mkdir(path.dirname(place), { recursive: true, mode: 0o755 });
-  await symlink(target, place);
+  if (known !== undefined) await unlink(linkPath);
+  await mkdir(path.dirname(linkPath), { recursive: true, mode: 0o755 });
+  await symlink(target, linkPath);
 }
 
 /** Also removes the directories that become empty. */
 async function removeLinks([byPod, byContainer]: readonly [string, string]): Promise<void> {
-  for (const place of [byContainer, byPod]) await unlink(place).catch(() => {});
-  const folder = path.dirname(byPod);
-  for (const each of [folder, path.dirname(folder)]) await rmdir(each).catch(() => {});
+  for (const linkPath of [byContainer, byPod]) await unlink(linkPath).catch(() => {});
+  const directory = path.dirname(byPod);
+  for (const each of [directory, path.dirname(directory)]) await rmdir(each).catch(() => {});
 }
 
 /** Removes links to deleted log files of this engine, left by a killed agent or a stopped cluster. Never rejects. */
-export async function removeDeadLinks(root: string, engineFolder: string): Promise<void> {
+export async function removeDeadLinks(root: string, engineDirectory: string): Promise<void> {
   const containers = path.join(root, 'containers');
   for (const name of await namesIn(containers)) {
     const byContainer = path.join(containers, name);
     const byPod = await readlink(byContainer).catch(() => '');
     const file = await readlink(byPod).catch(() => '');
-    const isOurs = file.startsWith(`${engineFolder}/`) && byPod.startsWith(`${root}/pods/`);
+    const isOurs = file.startsWith(`${engineDirectory}/`) && byPod.startsWith(`${root}/pods/`);
     if (isOurs && !(await exists(file))) await removeLinks([byPod, byContainer]);
   }
 }
@@ -80,8 +80,8 @@ export async function removeDeadLinks(root: string, engineFolder: string): Promi
 export async function isUsedByKubelet(root: string): Promise<boolean> {
   for (const pod of (await namesIn(path.join(root, 'pods'))).slice(0, PODS_CHECKED_MAX)) {
     for (const container of await namesIn(path.join(root, 'pods', pod))) {
-      const folder = path.join(root, 'pods', pod, container);
-      for (const file of await namesIn(folder)) if ((await lstat(path.join(folder, file))).isFile()) return true;
+      const directory = path.join(root, 'pods', pod, container);
+      for (const file of await namesIn(directory)) if ((await lstat(path.join(directory, file))).isFile()) return true;
     }
   }
   return false;
@@ -89,7 +89,7 @@ export async function isUsedByKubelet(root: string): Promise<boolean> {
 
 const PODS_CHECKED_MAX = 20;
 
-const namesIn = (folder: string): Promise<string[]> => readdir(folder).catch(() => []);
+const namesIn = (directory: string): Promise<string[]> => readdir(directory).catch(() => []);
 
 const exists = (file: string): Promise<boolean> =>
   lstat(file).then(

@@ -47,12 +47,12 @@ export class Logind implements ShutdownLocks {
       stdio: ['pipe', 'pipe', 'pipe'],
     });
     const begins = new Promise<void>((resolve, reject) => {
-      let said = '';
-      shell.stderr.on('data', (bytes: Buffer) => (said = (said + bytes.toString()).slice(-500)));
+      let output = '';
+      shell.stderr.on('data', (bytes: Buffer) => (output = (output + bytes.toString()).slice(-500)));
       createInterface({ input: shell.stdout }).on('line', (line) => {
         if (/\bBOOLEAN true\b/.test(line)) resolve();
       });
-      shell.on('error', reject).on('close', () => reject(new Error(said.trim() || 'the inhibitor lock was lost')));
+      shell.on('error', reject).on('close', () => reject(new Error(output.trim() || 'the inhibitor lock was lost')));
     });
     begins.catch(() => {}); // Nothing waits for a released lock.
     shell.stdin.on('error', () => {});

@@ -6,18 +6,18 @@ import type { Observations } from './thresholds.js';
 
 export interface MachineGauge {
   /** `imageDirectory` is undefined if images are on another machine. Rejects if the data directory is missing. */
-  observe(dataFolder: string, imageFolder: string | undefined): Promise<Observations>;
+  observe(dataDirectory: string, imageDirectory: string | undefined): Promise<Observations>;
   /** Whether images are on a separate filesystem. */
-  hasImageDisk(dataFolder: string, imageFolder: string | undefined): boolean;
+  hasImageDisk(dataDirectory: string, imageDirectory: string | undefined): boolean;
   /** Returns each directory's size in bytes, or its number of inodes with `countsInodes`. */
-  sizesOf(folders: readonly string[], countsInodes: boolean): Promise<ReadonlyMap<string, number>>;
+  sizesOf(directories: readonly string[], countsInodes: boolean): Promise<ReadonlyMap<string, number>>;
 }
 
 export class LinuxGauge implements MachineGauge {
-  async observe(dataFolder: string, imageFolder: string | undefined): Promise<Observations> {
-    const pods = await statfs(dataFolder);
+  async observe(dataDirectory: string, imageDirectory: string | undefined): Promise<Observations> {
+    const pods = await statfs(dataDirectory);
     // An agent that is not root may lack access.
-    const images = imageFolder === undefined ? undefined : await statfs(imageFolder).catch(() => undefined);
+    const images = imageDirectory === undefined ? undefined : await statfs(imageDirectory).catch(() => undefined);
     const bytes = ({ bsize, blocks, bavail }: typeof pods) => ({ capacity: blocks * bsize, available: bavail * bsize });
     const inodes = ({ files, ffree }: typeof pods) => ({ capacity: files, available: ffree });
     return {
@@ -29,17 +29,17 @@ export class LinuxGauge implements MachineGauge {
     };
   }
 
-  hasImageDisk(dataFolder: string, imageFolder: string | undefined): boolean {
+  hasImageDisk(dataDirectory: string, imageDirectory: string | undefined): boolean {
     try {
-      return imageFolder !== undefined && statSync(dataFolder).dev !== statSync(imageFolder).dev;
+      return imageDirectory !== undefined && statSync(dataDirectory).dev !== statSync(imageDirectory).dev;
     } catch {
       return false;
     }
   }
 
-  async sizesOf(folders: readonly string[], countsInodes: boolean): Promise<ReadonlyMap<string, number>> {
+  async sizesOf(directories: readonly string[], countsInodes: boolean): Promise<ReadonlyMap<string, number>> {
     const { measureDirectories } = await import('./directory-sizes.js');
-    return measureDirectories(folders, countsInodes);
+    return measureDirectories(directories, countsInodes);
   }
 }
 

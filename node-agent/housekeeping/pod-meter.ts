@@ -49,14 +49,14 @@ export class PodMeter {
     const own = (pod.spec.volumes ?? []).filter(
       ({ configMap, emptyDir }) => configMap || (emptyDir && emptyDir.medium !== 'Memory'),
     );
-    const folders = own.flatMap(({ name }) => {
+    const directories = own.flatMap(({ name }) => {
       const path = volumePaths.get(name);
       return path === undefined ? [] : [{ name, path }];
     });
-    if (folders.length === 0) return [];
-    const paths = folders.map(({ path }) => path);
+    if (directories.length === 0) return [];
+    const paths = directories.map(({ path }) => path);
     const sizes = await this.parts.gauge.sizesOf(paths, countsInodes);
-    return folders.map(({ name, path }) => {
+    return directories.map(({ name, path }) => {
       const size = sizes.get(path) ?? 0;
       return { name, bytes: countsInodes ? 0 : size, inodes: countsInodes ? size : 0 };
     });

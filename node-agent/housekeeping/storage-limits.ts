@@ -25,11 +25,11 @@ const sizedDirectories = ({ spec }: Pod) =>
 /** Returns the eviction message, or undefined while the pod is within its limits. */
 export function findLimitViolation(pod: Pod, use: PodFootprintUsage, hasImageDisk: boolean): string | undefined {
   if (isCritical(pod)) return undefined;
-  const folder = sizedDirectories(pod).find(
+  const directory = sizedDirectories(pod).find(
     ({ name, sizeLimit }) => (use.volumes.find((volume) => volume.name === name)?.bytes ?? 0) > valueOf(sizeLimit),
   );
-  if (folder)
-    return `Usage of EmptyDir volume ${quoted(folder.name)} exceeds the limit ${quoted(textOf(folder.sizeLimit))}. `;
+  if (directory)
+    return `Usage of EmptyDir volume ${quoted(directory.name)} exceeds the limit ${quoted(textOf(directory.sizeLimit))}. `;
   return findPodViolation(pod, use) ?? findContainerViolation(pod, use, hasImageDisk);
 }
 

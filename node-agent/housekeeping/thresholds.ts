@@ -56,9 +56,9 @@ export function parseThresholds(text: string): readonly Threshold[] {
   const thresholds = statements.map((statement): Threshold => {
     const [signal = '', least = ''] = statement.split('<', 2).map((part) => part.trim());
     if (!isSignal(signal)) throw new Error(`--eviction-hard: unsupported eviction signal ${JSON.stringify(signal)}`);
-    const why = validateAmount(least);
-    if (why === undefined) return { signal, least };
-    throw new Error(`--eviction-hard: ${JSON.stringify(statement)}: ${why}`);
+    const problem = validateAmount(least);
+    if (problem === undefined) return { signal, least };
+    throw new Error(`--eviction-hard: ${JSON.stringify(statement)}: ${problem}`);
   });
   return thresholds.filter(({ least }) => least !== '0%' && least !== '100%');
 }

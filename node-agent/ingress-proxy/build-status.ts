@@ -27,7 +27,7 @@ export function buildIngressProxyStatus(
   state: ProxyState,
 ): IngressProxyStatus {
   const { node, taken, notes, refused, problem, changedMs } = state;
-  const isOpen = (place: string) => !taken.some((one) => one.place === place);
+  const isOpen = (address: string) => !taken.some((one) => one.place === address);
   return {
     node,
     places: Object.fromEntries(listeners.map((one) => [one.id, listenAddressesOf(one, state).filter(isOpen)])),
@@ -60,11 +60,11 @@ export function certificateExpiries({ listeners, certificates }: RoutingTable): 
 }
 
 /** Cached, because many hosts may share a certificate and Prometheus scrapes often. */
-const ends = new WeakMap<ProxyCertificate, number>();
+const expiries = new WeakMap<ProxyCertificate, number>();
 
 function endOf(certificate: ProxyCertificate): number {
-  const end = ends.get(certificate) ?? new X509Certificate(certificate.chain).validToDate.getTime() / 1_000;
-  ends.set(certificate, end);
+  const end = expiries.get(certificate) ?? new X509Certificate(certificate.chain).validToDate.getTime() / 1_000;
+  expiries.set(certificate, end);
   return end;
 }
 

@@ -238,12 +238,12 @@ export class IngressProxyReconciler {
       return removeIngressProxy(this.parts.folder);
     }
     this.#driver ??= await this.#opened();
-    const place = await this.#placeOf(table, this.#driver);
+    const nodeContext = await this.#placeOf(table, this.#driver);
     const isOpen = table.listeners.some((listener) =>
-      listenAddressesOf(listener, place).some((one) => !place.taken.has(one)),
+      listenAddressesOf(listener, nodeContext).some((one) => !nodeContext.taken.has(one)),
     );
     if (!isOpen) return this.#driver.end();
-    this.#refused = (await this.#driver.serve(table, place)).refused;
+    this.#refused = (await this.#driver.serve(table, nodeContext)).refused;
     this.requests.read();
   }
 
@@ -261,7 +261,7 @@ export class IngressProxyReconciler {
     const { folder, addresses, ports, clock, makeCertificate } = this.parts;
     const podsAddress = this.#podsAddress;
     const own = await driver.places();
-    const isFree = (place: string) => !own.has(place);
+    const isFree = (address: string) => !own.has(address);
     const taken = await findUnavailableAddresses(
       table.listeners.flatMap((listener) => listenAddressesOf(listener, this.parts)).filter(isFree),
     );
@@ -289,9 +289,9 @@ export class IngressProxyReconciler {
   /** A load balancer address is on one node at a time, so its absence on this node is not a problem. */
   #withheld({ listeners }: RoutingTable, taken: readonly UnavailableAddress[]): UnavailableListener[] {
     return listeners.flatMap((listener) => {
-      const places = listenAddressesOf(listener, this.parts);
-      const isElsewhere = (why: string) => listener.address !== undefined && why === NO_SUCH_ADDRESS;
-      const own = taken.filter(({ place, why }) => places.includes(place) && !isElsewhere(why));
+      const addresses = listenAddressesOf(listener, this.parts);
+      const isElsewhere = (reason: string) => listener.address !== undefined && reason === NO_SUCH_ADDRESS;
+      const own = taken.filter(({ place, why }) => addresses.includes(place) && !isElsewhere(why));
       return own.map((one) => ({ ...one, listener: listener.id }));
     });
   }
@@ -306,8 +306,8 @@ export class IngressProxyReconciler {
   }
 
   /** Ports other than 80 and 443 belong to individual Gateways. */
-  #isForWeb(place: string): boolean {
-    return Object.values(PORTS).some((port) => listenAddressesOf({ port }, this.parts).includes(place));
+  #isForWeb(address: string): boolean {
+    return Object.values(PORTS).some((port) => listenAddressesOf({ port }, this.parts).includes(address));
   }
 
   #checkLater(): void {

@@ -71,14 +71,14 @@ export class LazyIngressProxy {
     }
     const [ingresses, classes] = [agent.feeds.hear(ingressFeed), agent.feeds.hear(ingressClassFeed)];
     const gateways = agent.feeds.hear(gatewayClassFeed);
-    const look = () => {
+    const check = () => {
       const isWanted = ingresses.items.size > 0 && [...classes.items.values()].some(({ isOurs }) => isOurs);
       if (isWanted || gateways.items.size > 0 || this.isLeft) this.#follower ??= this.#open(agent);
     };
-    ingresses.onChange(look);
-    classes.onChange(look);
-    gateways.onChange(look);
-    look();
+    ingresses.onChange(check);
+    classes.onChange(check);
+    gateways.onChange(check);
+    check();
   }
 
   /** Also serves on an address that only this node's pods can reach. Idempotent. */
@@ -123,9 +123,9 @@ export class LazyIngressProxy {
   }
 
   #say(edge: NodeIngressProxy | undefined, agent: IngressProxyAgent): void {
-    const said = edge && toIngressProxyCondition(edge);
-    if (said?.message === this.#said?.message) return;
-    this.#said = said;
+    const condition = edge && toIngressProxyCondition(edge);
+    if (condition?.message === this.#said?.message) return;
+    this.#said = condition;
     agent.statusChanged();
   }
 }

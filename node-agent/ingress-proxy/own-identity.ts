@@ -7,11 +7,11 @@ import { OWN_CERTIFICATE } from './haproxy/certificate-files.js';
 const RENEW_MS = 30 * 86_400_000;
 
 /** Reuses the existing certificate while it is valid, because users may have told their browsers to trust it. */
-export async function ownCertificate(folder: string, nowMs: number, make: () => Promise<string>): Promise<string> {
+export async function ownCertificate(directory: string, nowMs: number, make: () => Promise<string>): Promise<string> {
   try {
-    const kept = readFileSync(path.join(folder, OWN_CERTIFICATE), 'utf8');
-    const { validFromDate, validToDate } = new X509Certificate(kept);
-    if (validFromDate.getTime() <= nowMs && validToDate.getTime() > nowMs + RENEW_MS) return kept;
+    const persisted = readFileSync(path.join(directory, OWN_CERTIFICATE), 'utf8');
+    const { validFromDate, validToDate } = new X509Certificate(persisted);
+    if (validFromDate.getTime() <= nowMs && validToDate.getTime() > nowMs + RENEW_MS) return persisted;
   } catch {
     // There is no certificate yet.
   }

@@ -12,7 +12,7 @@ export interface ConfigSource<Stored> {
 }
 
 /** The refresh interval, in case a change notification was missed. */
-const AGAIN_MS = 60_000;
+const RETRY_MS = 60_000;
 /** The interval grows with the number of objects, so that a node sends at most ten requests per second. */
 const AGAIN_EACH_MS = 100;
 const ASKS_MAX = 50;
@@ -42,8 +42,8 @@ export class ReadConfig<Stored extends KubeObject, Item> {
   async follow(keys: ReadonlySet<ObjectKey>, nowMs: number): Promise<boolean> {
     for (const key of this.#readMs.keys()) if (!keys.has(key)) this.#readMs.delete(key);
     for (const key of this.known.keys()) if (!keys.has(key)) this.#forget(key);
-    const againMs = this.#againMs;
-    const old = [...keys].filter((key) => nowMs - (this.#readMs.get(key) ?? Number.NEGATIVE_INFINITY) > againMs);
+    const retryMs = this.#againMs;
+    const old = [...keys].filter((key) => nowMs - (this.#readMs.get(key) ?? Number.NEGATIVE_INFINITY) > retryMs);
     let isOther = false;
     for (let done = 0; done < old.length; done += ASKS_MAX) {
       const read = await Promise.all(old.slice(done, done + ASKS_MAX).map((key) => this.#read(key, nowMs)));
@@ -58,7 +58,7 @@ export class ReadConfig<Stored extends KubeObject, Item> {
   }
 
   get #againMs(): number {
-    return Math.max(AGAIN_MS, this.#readMs.size * AGAIN_EACH_MS);
+    return Math.max(RETRY_MS, this.#readMs.size * AGAIN_EACH_MS);
   }
 
   async #read(key: ObjectKey, nowMs: number): Promise<boolean> {

@@ -7,9 +7,9 @@ import { Haproxy } from './haproxy/haproxy.js';
 const AWAKE_MS = 1_000;
 
 /** Also deletes HAProxy's files. Idempotent. */
-export async function removeIngressProxy(folder: string): Promise<void> {
-  if (!existsSync(folder)) return;
-  const haproxy = new Haproxy('', folder, new SystemClock());
+export async function removeIngressProxy(directory: string): Promise<void> {
+  if (!existsSync(directory)) return;
+  const haproxy = new Haproxy('', directory, new SystemClock());
   const awake = setInterval(() => {}, AWAKE_MS);
   try {
     await haproxy.end();
@@ -17,5 +17,5 @@ export async function removeIngressProxy(folder: string): Promise<void> {
     clearInterval(awake);
     haproxy.close();
   }
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -4,29 +4,29 @@ import { createServer } from 'node:net';
 import type { UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
 
 /** Returns those of the addresses (`127.0.0.1:80`) that cannot be bound now. Each is bound briefly and released. */
-export async function findUnavailableAddresses(places: readonly string[]): Promise<UnavailableAddress[]> {
-  const tried = await Promise.all(places.map(async (place) => ({ place, code: await failureAt(place) })));
-  return tried.flatMap(({ place, code }) => (code === undefined ? [] : [{ place, why: whyOf(place, code) }]));
+export async function findUnavailableAddresses(addresses: readonly string[]): Promise<UnavailableAddress[]> {
+  const tried = await Promise.all(addresses.map(async (place) => ({ place, code: await failureAt(place) })));
+  return tried.flatMap(({ place, code }) => (code === undefined ? [] : [{ place, why: reasonOf(place, code) }]));
 }
 
-const portOf = (place: string): number => Number(place.slice(place.lastIndexOf(':') + 1));
+const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
-function failureAt(place: string): Promise<string | undefined> {
-  const host = place.slice(0, place.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
+function failureAt(address: string): Promise<string | undefined> {
+  const host = address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code ?? 'unknown'));
-    server.listen({ host, port: portOf(place), exclusive: true }, () => server.close(() => resolve(undefined)));
+    server.listen({ host, port: portOf(address), exclusive: true }, () => server.close(() => resolve(undefined)));
   });
 }
 
 export const NO_SUCH_ADDRESS = 'this machine has no such address';
 
-function whyOf(place: string, code: string): string {
+function reasonOf(address: string, code: string): string {
   if (code === 'EACCES') return 'only root can listen on this port; use --edge-ports 8080,8443 to choose other ports';
   if (code === 'EADDRNOTAVAIL') return NO_SUCH_ADDRESS;
   if (code !== 'EADDRINUSE') return `failed to listen (${code})`;
-  const holder = holderOf(portOf(place));
+  const holder = holderOf(portOf(address));
   return `the port is in use by ${holder ?? 'another process'}`;
 }
 

@@ -186,8 +186,8 @@ async function sendMetrics(response: ServerResponse, parts: Iterable<string>): P
   return true;
 }
 
-const sendStatus = (response: ServerResponse, told: object | undefined): boolean =>
-  told !== undefined && sendJson(response, told);
+const sendStatus = (response: ServerResponse, status: object | undefined): boolean =>
+  status !== undefined && sendJson(response, status);
 
 const sendJson = (response: ServerResponse, value: object): true =>
   send(response, 200, `${JSON.stringify(value)}\n`, 'application/json');

@@ -25,9 +25,9 @@ export class CpuRates {
     const before = this.#looks.get(id);
     const passedMs = before ? atMs - before.atMs : 0;
     const isEarly = before !== undefined && passedMs < SPAN_MS;
-    const look = isEarly ? before : { atMs, cpuSeconds, nanoCores: before && rateOf(before, cpuSeconds, passedMs) };
-    this.#seen.set(id, look);
-    return look.nanoCores;
+    const sample = isEarly ? before : { atMs, cpuSeconds, nanoCores: before && rateOf(before, cpuSeconds, passedMs) };
+    this.#seen.set(id, sample);
+    return sample.nanoCores;
   }
 
   /** Drops the ids that have not been sampled since the previous call. */

@@ -29,12 +29,12 @@ const PACKETS_PER_SECOND = 10;
  */
 export function loadOf({ metadata }: Pod, { state, spec }: MeteredContainer): Load {
   const { requests = {}, limits = {} } = spec.resources ?? {};
-  const said = (name: string) => {
+  const annotated = (name: string) => {
     const text = metadata.annotations?.[SIMULATED_PREFIX + name];
     return text !== undefined && isQuantity(text) ? text : undefined;
   };
   const part = 0.3 + ((hashOf(`${state.pod.uid}/${state.name}`) >>> 0) % 50) / 100;
-  const [cpu, memory] = [said('cpu-usage'), said('memory-usage')];
+  const [cpu, memory] = [annotated('cpu-usage'), annotated('memory-usage')];
   const cores = cpu ? milliOf(cpu) / 1000 : part * (requests.cpu ? milliOf(requests.cpu) / 1000 : SMALL.cores);
   const memoryBytes = memory
     ? valueOf(memory)

@@ -24,8 +24,8 @@ const disks: readonly MeasuredFamily[] = [
 ];
 
 const ofNetwork = (name: string, help: string, countsOf: (traffic: NetworkTraffic) => PacketCounts) => {
-  const family = (what: string, words: string, key: keyof PacketCounts): MeasuredFamily =>
-    counter(`network_${name}_${what}_total`, `${words} ${help}.`, ({ network }) => {
+  const family = (what: string, description: string, key: keyof PacketCounts): MeasuredFamily =>
+    counter(`network_${name}_${what}_total`, `${description} ${help}.`, ({ network }) => {
       return network?.map((traffic) => [`interface="${traffic.name}"`, countsOf(traffic)[key]]);
     });
   return [

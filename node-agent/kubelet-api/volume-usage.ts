@@ -42,14 +42,14 @@ export class VolumeUsage {
     return disk ? { ...volume, disk } : undefined;
   }
 
-  #ask(folder: string): Promise<DiskUsage | undefined> {
-    const asked = this.#asked.get(folder);
-    if (asked) return asked;
+  #ask(directory: string): Promise<DiskUsage | undefined> {
+    const pending = this.#asked.get(directory);
+    if (pending) return pending;
     const answer = this.reader
-      .disk(folder)
+      .disk(directory)
       .catch(() => undefined)
-      .finally(() => this.#asked.delete(folder));
-    this.#asked.set(folder, answer);
+      .finally(() => this.#asked.delete(directory));
+    this.#asked.set(directory, answer);
     return answer;
   }
 }

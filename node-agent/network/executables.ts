@@ -7,13 +7,13 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 
-const FOLDERS = ['/usr/sbin', '/sbin', '/usr/local/sbin', '/usr/bin', '/bin'];
+const DIRECTORIES = ['/usr/sbin', '/sbin', '/usr/local/sbin', '/usr/bin', '/bin'];
 const DEADLINE_MS = 20_000;
 const OUTPUT_BYTES_MAX = 16 * 1_024 * 1_024;
 
 /** Returns an executable's absolute path, or undefined if it is not installed. */
 export const findExecutable = (name: string): string | undefined =>
-  FOLDERS.map((folder) => path.join(folder, name)).find((file) => existsSync(file));
+  DIRECTORIES.map((directory) => path.join(directory, name)).find((file) => existsSync(file));
 
 /**
  * Runs an executable and resolves with its stdout. Pass long `input` as an iterable, which is consumed as the process

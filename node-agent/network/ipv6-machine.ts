@@ -39,8 +39,8 @@ async function passOn(): Promise<void> {
   const setting = path.join(SETTINGS, 'all', 'forwarding');
   if ((await readFile(setting, 'utf8')).trim() === '1') return;
   for (const name of await readdir(SETTINGS)) {
-    const hears = path.join(SETTINGS, name, 'accept_ra');
-    if ((await readFile(hears, 'utf8').catch(() => '')).trim() === '1') await writeFile(hears, '2');
+    const acceptRaFile = path.join(SETTINGS, name, 'accept_ra');
+    if ((await readFile(acceptRaFile, 'utf8').catch(() => '')).trim() === '1') await writeFile(acceptRaFile, '2');
   }
   await writeFile(setting, '1');
 }

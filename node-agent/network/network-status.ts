@@ -26,10 +26,10 @@ export interface NetworkStatusSources extends NodeNetworkContext {
   readonly changedMs?: number | undefined;
 }
 
-export async function getNetworkStatus(question: NetworkQuery, parts: NetworkStatusSources): Promise<NetworkStatus> {
-  const { node, zone, addresses, pods, services, taken, claims, problem, changedMs, table, driver } = parts;
+export async function getNetworkStatus(question: NetworkQuery, sources: NetworkStatusSources): Promise<NetworkStatus> {
+  const { node, zone, addresses, pods, services, taken, claims, problem, changedMs, table, driver } = sources;
   const all = [...claims.all()];
-  const wanted = all.filter(({ service }) => isAskedFor(service, question));
+  const wanted = all.filter(({ service }) => isRequested(service, question));
   const [four, six] = await Promise.all([
     readFile('/proc/net/route', 'utf8'),
     readFile('/proc/net/ipv6_route', 'utf8').catch(() => ''),
@@ -43,7 +43,7 @@ export async function getNetworkStatus(question: NetworkQuery, parts: NetworkSta
     addresses,
     pods,
     services,
-    ...getRouteStatus(routes, parts),
+    ...getRouteStatus(routes, sources),
     problem,
     changedAt: changedMs === undefined ? undefined : formatTime(changedMs),
     taken,
@@ -60,12 +60,12 @@ export function getRouteStatus(
 ): Pick<NetworkStatus, 'routes' | 'joinedPods'> {
   const [own, others] = [parseIpRange(pods)!, [services, ...elsewhere].flatMap((text) => parseIpRange(text) ?? [])];
   const isWide = ({ range }: MachineRoute) => sizeOf(range) > 1n;
-  const led = routes.filter((route) => isWide(route) && others.some((range) => overlaps(range, route.range)));
+  const routed = routes.filter((route) => isWide(route) && others.some((range) => overlaps(range, route.range)));
   return {
-    routes: led.map(({ range, device }) => ({ to: ipRangeText(range), device })),
+    routes: routed.map(({ range, device }) => ({ to: ipRangeText(range), device })),
     joinedPods: routes.filter((route) => !isWide(route) && overlaps(own, route.range) && route.device !== 'lo').length,
   };
 }
 
-const isAskedFor = (key: string, { namespace, service }: NetworkQuery): boolean =>
+const isRequested = (key: string, { namespace, service }: NetworkQuery): boolean =>
   service === undefined ? namespace === undefined || key.startsWith(`${namespace}/`) : key === service;

@@ -90,19 +90,19 @@ export class NodeNetwork {
     const six = paired && pairedPlace(four, paired, options.services6!);
     const mark = markOf(options.clusterId);
     const interfaces = interfacesOf(mark);
-    const place = { ...four, six, interfaces, table: tableOf(options.clusterId), driver: options.driver };
+    const context = { ...four, six, interfaces, table: tableOf(options.clusterId), driver: options.driver };
     const addresses = new PodAddresses(pods);
     addresses.hold(gateway);
     try {
-      await prepare(place);
+      await prepare(context);
       if (six) await (await import('./ipv6-machine.js')).prepareIpv6(six);
     } catch (error) {
       throw new NoNetworkError((error as Error).message);
     }
     const links = new PodLinks({ ...options, addresses, gateway, paired, mark });
-    const rules = await serviceRules(place, options);
-    if (!(await hasTable(place.table))) await rules.load([]);
-    return new NodeNetwork(options, links, rules, place.pods, gateway);
+    const rules = await serviceRules(context, options);
+    if (!(await hasTable(context.table))) await rules.load([]);
+    return new NodeNetwork(options, links, rules, context.pods, gateway);
   }
 
   get hasIpv6(): boolean {
@@ -179,15 +179,15 @@ const pairedPlace = (four: PodNetworkConfig, paired: PairedAddresses, services: 
 });
 
 /** Throws NoNetworkError if the kernel does not support the driver. */
-async function serviceRules(place: RuleTableConfig, { clock, logger }: NodeNetworkOptions): Promise<ServiceRules> {
-  const nftables = new NftServiceRules(place, clock, logger);
-  if (place.driver === 'nftables' && !existsSync(SERVERS_FILE)) return nftables;
+async function serviceRules(config: RuleTableConfig, { clock, logger }: NodeNetworkOptions): Promise<ServiceRules> {
+  const nftables = new NftServiceRules(config, clock, logger);
+  if (config.driver === 'nftables' && !existsSync(SERVERS_FILE)) return nftables;
   const { openIpvs, leaveIpvs } = await import('./services/ipvs/open-ipvs.js');
-  if (place.driver === 'ipvs')
-    return openIpvs(place.table, nftables).catch((error: Error) => {
+  if (config.driver === 'ipvs')
+    return openIpvs(config.table, nftables).catch((error: Error) => {
       throw new NoNetworkError(error.message);
     });
-  await leaveIpvs(place.table);
+  await leaveIpvs(config.table);
   return nftables;
 }
 
@@ -201,9 +201,9 @@ export async function assertMachineFits(services: string): Promise<readonly Mach
   const routes = await machineRoutes();
   const other = networkInTheWay(parseIpRange(services)!, routes);
   if (other === undefined) return routes;
-  const remedy = 'Give that network other addresses, or found a new cluster, whose --service-cidr is free here';
+  const fix = 'Give that network other addresses, or found a new cluster, whose --service-cidr is free here';
   throw new NoNetworkError(
-    `Services have addresses in ${services}, and so has a network of this machine (${other}). ${remedy}`,
+    `Services have addresses in ${services}, and so has a network of this machine (${other}). ${fix}`,
   );
 }
 

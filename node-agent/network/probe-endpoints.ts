@@ -5,13 +5,13 @@ import type { Frontend } from '../../networking/services/frontends.js';
 import type { ProbedEndpoint } from '../../networking/services/network-status.js';
 
 const ANSWER_MS = 1_000;
-const ENDS_MAX = 20;
+const ENDPOINTS_MAX = 20;
 
 /** Probes only TCP, because UDP gives no sign of whether a packet was received. */
-export function probeEndpoints(fronts: readonly Frontend[]): Promise<ProbedEndpoint[]> {
-  const all = fronts.filter(({ protocol }) => protocol === 'TCP').flatMap((front) => [...front.ends]);
-  const ends = new Map(all.map((end) => [`${end.address} ${end.port}`, end]));
-  return Promise.all([...ends.values()].slice(0, ENDS_MAX).map(tried));
+export function probeEndpoints(frontends: readonly Frontend[]): Promise<ProbedEndpoint[]> {
+  const all = frontends.filter(({ protocol }) => protocol === 'TCP').flatMap((frontend) => [...frontend.ends]);
+  const endpoints = new Map(all.map((end) => [`${end.address} ${end.port}`, end]));
+  return Promise.all([...endpoints.values()].slice(0, ENDPOINTS_MAX).map(tried));
 }
 
 function tried({ address, port }: ServiceEndpoint): Promise<ProbedEndpoint> {

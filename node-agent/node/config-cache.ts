@@ -64,10 +64,10 @@ export class ConfigCache implements ConfigSource {
   /** Waits for the first snapshot, like the kubelet, but only briefly: hosts of older releases never send one. */
   async services(): Promise<ReadonlyMap<string, ServiceItem>> {
     if (!this.hearsServices) return new Map();
-    const heard = this.feeds.hear(serviceFeed);
-    this.#servicesSynced ??= waitForFeed(heard, this.clock);
+    const subscription = this.feeds.hear(serviceFeed);
+    this.#servicesSynced ??= waitForFeed(subscription, this.clock);
     await this.#servicesSynced;
-    return heard.items;
+    return subscription.items;
   }
 
   token(
@@ -98,8 +98,8 @@ export class ConfigCache implements ConfigSource {
   /** Caches only objects that exist, because a missing one may be created at any time. */
   #read<T>(key: string, ask: () => Promise<T | undefined>): Promise<T | undefined> {
     const nowMs = this.clock.monotonic();
-    const kept = this.#entries.get(key);
-    if (kept && nowMs - kept.atMs < agentLimits.configRefreshMs) return kept.value as Promise<T | undefined>;
+    const cached = this.#entries.get(key);
+    if (cached && nowMs - cached.atMs < agentLimits.configRefreshMs) return cached.value as Promise<T | undefined>;
     const value = ask();
     this.#entries.set(key, { atMs: nowMs, value });
     const drop = () => {

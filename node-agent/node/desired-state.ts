@@ -86,8 +86,8 @@ export class DesiredState {
   restore({ storeGeneration, revision, pods, token }: DesiredPods, nowMs: number): void {
     this.#acceptToken(token);
     this.#generation = storeGeneration;
-    const going = pods.map((pod) => byUid(withGraceLeft(pod, nowMs)));
-    this.#copy.move(revision, going, []);
+    const terminating = pods.map((pod) => byUid(withGraceLeft(pod, nowMs)));
+    this.#copy.move(revision, terminating, []);
   }
 
   /**

@@ -64,7 +64,7 @@ export class LazyHousekeeping {
     this.#stopped = true;
     this.#timer?.cancel();
     this.#syncTimer?.cancel();
-    this.#housekeeping?.then((care) => care.stop()).catch(() => {});
+    this.#housekeeping?.then((housekeeping) => housekeeping.stop()).catch(() => {});
   }
 
   /** Schedules a sync. Changes that happen together are batched. */
@@ -73,7 +73,7 @@ export class LazyHousekeeping {
     this.#syncTimer ??= this.agent.clock.after(SYNC_DELAY_MS, () => {
       this.#syncTimer = undefined;
       this.#loaded()
-        .then((care) => care.follow())
+        .then((housekeeping) => housekeeping.follow())
         .catch(() => {}); // The next pass logs the error.
     });
   }
@@ -103,7 +103,7 @@ export class LazyHousekeeping {
 
   async #run(): Promise<void> {
     const nextMs = await this.#loaded()
-      .then((care) => care.look())
+      .then((housekeeping) => housekeeping.look())
       .catch((error: Error) => {
         this.agent.logger.warn({ error: error.message }, 'failed to run node housekeeping; will retry');
         return RETRY_MS;

@@ -128,8 +128,8 @@ export class Machine implements MachineFacts {
       this.#down = RUNTIME_DOWN;
     }
     const down = this.isShuttingDown ? 'node is shutting down' : this.#down;
-    const told = { down, images, pressures: this.pressures };
-    return nodeStatus(this.#info, this.options, told, this.#sent, this.clock.now());
+    const observed = { down, images, pressures: this.pressures };
+    return nodeStatus(this.#info, this.options, observed, this.#sent, this.clock.now());
   }
 
   object(name: string, status: NodeStatus): Node {

@@ -58,18 +58,18 @@ export class NodeAgent {
   #heartbeat: Timer | undefined;
   readonly #onConfig: Partial<Record<'ConfigMap' | 'Secret', (key: ObjectKey) => void>> = {};
 
-  constructor(parts: NodeAgentDependencies) {
-    this.#deps = parts;
-    this.#options = parts.options ?? {};
-    const { bus, nodeName, random, clock, turn, logger } = parts;
+  constructor(deps: NodeAgentDependencies) {
+    this.#deps = deps;
+    this.#options = deps.options ?? {};
+    const { bus, nodeName, random, clock, turn, logger } = deps;
     const incarnation = random.uuid();
     const link = (this.#link = new UpLink(bus, nodeName, random));
-    const feeds = (this.feeds = new FeedSubscriptions(parts, () => void this.#registration.beat()));
+    const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.beat()));
     const config = new ConfigCache(link, clock, feeds, this.#options.serviceLinks);
     const desired = this.#desired;
-    const machine = (this.#machine = new Machine(parts.runtime, this.#options, clock));
-    const adoption = (this.#adoption = new Adoption(parts.runtime, parts.volumes, logger));
-    const saver = (this.#saver = new StateSaver(parts, desired));
+    const machine = (this.#machine = new Machine(deps.runtime, this.#options, clock));
+    const adoption = (this.#adoption = new Adoption(deps.runtime, deps.volumes, logger));
+    const saver = (this.#saver = new StateSaver(deps, desired));
     const isOfNode = this.#options.nodeEvents !== false;
     const events = (this.#events = new AgentEvents({ nodeName, turn, link, machine, isOfNode }));
     const reporter = (this.#reporter = new StatusReporter({
@@ -92,7 +92,7 @@ export class NodeAgent {
       services,
     }));
     const registration = (this.#registration = new Registration({
-      ...parts,
+      ...deps,
       incarnation,
       link,
       machine,
@@ -105,11 +105,11 @@ export class NodeAgent {
     }));
     const shared = { clock, machine, adoption, pods };
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
-    this.#runtime = new RuntimeConnection({ ...parts, ...shared, connected: () => this.#connected() });
-    this.#shares = new PodCgroupSync({ ...parts, machine, pods: () => pods.all() });
-    this.#streams = new NodeStreams({ ...parts, machine, pods: () => pods.all() });
-    const cared = { ...parts, machine, pods: () => pods.all(), event: events.ofNode.bind(events) };
-    this.#housekeeping = parts.care && new LazyHousekeeping(parts.care, cared);
+    this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
+    this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
+    this.#streams = new NodeStreams({ ...deps, machine, pods: () => pods.all() });
+    const housekeepingDeps = { ...deps, machine, pods: () => pods.all(), event: events.ofNode.bind(events) };
+    this.#housekeeping = deps.care && new LazyHousekeeping(deps.care, housekeepingDeps);
   }
 
   /** Requests a tunnel to the API for a pod. Resolves once a gateway has opened a stream for it. */

@@ -128,13 +128,13 @@ export class NodePods {
     const { namespace = '', name, uid } = actor.pod.metadata;
     // Save first. Otherwise a restarted agent would start the pod again, possibly after another pod has taken its name.
     if (desired.has(uid)) await saver.saved();
-    const backOff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
+    const backoff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
     while (!this.#stopped && desired.has(uid)) {
       try {
         await link.ask('podGone', { namespace, name, uid });
         break;
       } catch {
-        await new Promise<void>((resolve) => clock.after(backOff.next(), resolve));
+        await new Promise<void>((resolve) => clock.after(backoff.next(), resolve));
       }
     }
     this.#forgetConfig();

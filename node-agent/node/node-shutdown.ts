@@ -75,13 +75,13 @@ export class NodeShutdown {
   async run(): Promise<void> {
     const { clock } = this.services;
     for (const { pods, graceSeconds } of this.#groups) {
-      const late = new AbortController();
+      const deadline = new AbortController();
       const ended = Promise.all(
         pods.map((pod) => this.#terminate(pod, Math.min(graceSecondsOf(pod.pod), graceSeconds))),
       );
-      const limit = sleep(clock, (graceSeconds + agentLimits.graceSecondsMin) * 1_000, late.signal);
+      const limit = sleep(clock, (graceSeconds + agentLimits.graceSecondsMin) * 1_000, deadline.signal);
       await Promise.race([ended, limit]);
-      late.abort();
+      deadline.abort();
       limit.catch(() => undefined);
     }
   }

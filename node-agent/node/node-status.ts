@@ -155,14 +155,16 @@ function conditionsOf(
   before: readonly Condition[],
   nowMs: number,
 ): Condition[] {
-  const said = network?.();
+  const networkStatus = network?.();
   const served = edge?.();
   const ready: ConditionTuple = down
     ? ['Ready', 'False', 'KubeletNotReady', down]
     : ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'];
   const wanted: ConditionTuple[] = [
     ...pressureConditions(pressures),
-    ...(said ? [[NETWORK_CONDITION, 'False', said.reason, said.message] satisfies ConditionTuple] : []),
+    ...(networkStatus
+      ? [[NETWORK_CONDITION, 'False', networkStatus.reason, networkStatus.message] satisfies ConditionTuple]
+      : []),
     ...(served
       ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies ConditionTuple]
       : []),

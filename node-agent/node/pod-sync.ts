@@ -74,8 +74,8 @@ export class PodSync {
 
   async report(message: { reports: PodReport[] }): Promise<{ outcomes: ReportOutcome[] }> {
     const { desired, incarnation, link, saver } = this.parts;
-    const ends = message.reports.filter(({ status }) => isTerminalPhase(status.phase));
-    if (ends.length > 0) await this.#saveTerminal(ends);
+    const terminalReports = message.reports.filter(({ status }) => isTerminalPhase(status.phase));
+    if (terminalReports.length > 0) await this.#saveTerminal(terminalReports);
     const serial = { incarnation, number: ++this.#reports };
     const answer = await link.ask('report', { ...message, serial, storeGeneration: this.#seenGeneration });
     for (const [index, { uid, status }] of message.reports.entries()) {
@@ -90,9 +90,9 @@ export class PodSync {
    * Persists terminal statuses before they are reported. A pod reported as terminal gets replaced, and a restarted
    * agent would otherwise run it alongside its replacement.
    */
-  #saveTerminal(ends: readonly PodReport[]): Promise<void> {
+  #saveTerminal(terminalReports: readonly PodReport[]): Promise<void> {
     const { desired, saver } = this.parts;
-    for (const { uid, status } of ends) desired.told(uid, status);
+    for (const { uid, status } of terminalReports) desired.told(uid, status);
     saver.saveSoon();
     return saver.saved();
   }
@@ -105,11 +105,11 @@ export class PodSync {
     if (this.#isReportingAll) return;
     this.#isReportingAll = true;
     const { clock, pods, registration, reporter } = this.parts;
-    const isTold = await reporter.reportAll(pods.all());
+    const isReported = await reporter.reportAll(pods.all());
     this.#isReportingAll = false;
-    if (isTold) this.#reportedGeneration = generation;
-    if (isTold || registration.isRegistered)
-      clock.after(isTold ? 0 : agentLimits.reconnectMs, () => void registration.register());
+    if (isReported) this.#reportedGeneration = generation;
+    if (isReported || registration.isRegistered)
+      clock.after(isReported ? 0 : agentLimits.reconnectMs, () => void registration.register());
   }
 
   /** Called once the desired pods are known. Before that, any pod without a worker would look like an orphan. */

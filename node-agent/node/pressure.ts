@@ -57,7 +57,7 @@ const MEMORY_TAINT = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSch
 export function findPressureRejection(pressures: readonly Pressure[], pod: Pod): PodVerdict | undefined {
   if (pressures.length === 0 || isCritical(pod)) return undefined;
   const isMemoryAlone = pressures.every((pressure) => pressure === 'MemoryPressure');
-  const isLetIn = qosClassOf(pod) !== 'BestEffort' || isTolerated(MEMORY_TAINT, pod.spec.tolerations ?? []);
-  if (isMemoryAlone && isLetIn) return undefined;
+  const isAdmitted = qosClassOf(pod) !== 'BestEffort' || isTolerated(MEMORY_TAINT, pod.spec.tolerations ?? []);
+  if (isMemoryAlone && isAdmitted) return undefined;
   return { reason: 'Evicted', message: `The node had condition: [${pressures.join(' ')}]. ` };
 }

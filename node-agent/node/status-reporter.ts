@@ -32,7 +32,7 @@ export class StatusReporter {
   readonly #acknowledged = new WeakMap<PodWorker, PodStatus>();
   /** Pods whose report was rejected and will be retried after a delay. */
   readonly #rejected = new SparseSet<PodWorker>();
-  #whenQuiet: ((allTold: boolean) => void)[] = [];
+  #whenQuiet: ((allReported: boolean) => void)[] = [];
   #scheduled = false;
   #sending = false;
   #connected = false;
@@ -57,8 +57,8 @@ export class StatusReporter {
    * its node was considered lost, the actual status is reported again.
    */
   stored(actor: PodWorker, status: PodStatus | undefined): void {
-    const told = this.#acknowledged.get(actor);
-    if (told === undefined || readinessOf(told) === readinessOf(status)) return;
+    const acknowledged = this.#acknowledged.get(actor);
+    if (acknowledged === undefined || readinessOf(acknowledged) === readinessOf(status)) return;
     this.#acknowledged.delete(actor);
     this.changed(actor);
   }
@@ -125,10 +125,10 @@ export class StatusReporter {
     const batch = this.#collect();
     if (batch.length === 0) return this.#settleQuiet();
     this.#sending = true;
-    const telling = this.#round;
+    const round = this.#round;
     try {
       const { outcomes } = await this.options.report({ reports: batch.map(({ report }) => report) });
-      if (telling === this.#round) for (const [index, sent] of batch.entries()) this.#settle(sent, outcomes[index]);
+      if (round === this.#round) for (const [index, sent] of batch.entries()) this.#settle(sent, outcomes[index]);
     } catch (error) {
       for (const { actor } of batch) this.#dirty.add(actor);
       this.#connected = false;

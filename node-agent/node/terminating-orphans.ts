@@ -42,9 +42,9 @@ export class TerminatingOrphans {
    */
   hasWhatIsNeededBy(pod: Pod): boolean {
     if (this.#pods.size === 0) return false;
-    const [name, folders] = [`${pod.metadata.namespace}/${pod.metadata.name}`, writableStorageOf(pod)];
+    const [name, directories] = [`${pod.metadata.namespace}/${pod.metadata.name}`, writableStorageOf(pod)];
     return [...this.#pods.values()].some(
-      (leaving) => !leaving.holding || leaving.name === name || overlaps(folders, leaving.holding.folders),
+      (leaving) => !leaving.holding || leaving.name === name || overlaps(directories, leaving.holding.folders),
     );
   }
 }

@@ -51,9 +51,10 @@ export class ContainerKiller {
     const killing = this.#pending.get(id) ?? this.#begin(pod, order);
     killing.isItsTurn = true;
     try {
-      const askedMs = this.services.clock.monotonic();
+      const requestedMs = this.services.clock.monotonic();
       await killing.hookEnded;
-      while (this.#shouldWaitForDrain(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.clientsLookMs);
+      while (this.#shouldWaitForDrain(pod, order, requestedMs))
+        await sleep(this.services.clock, agentLimits.clientsLookMs);
       // Grant the minimum grace even past the deadline: a sidecar that is stopped last may still need to flush.
       await this.services.runtime.stopContainer(id, this.#secondsLeft(order, agentLimits.graceSecondsMin));
     } finally {
@@ -65,11 +66,11 @@ export class ContainerKiller {
    * Whether to delay SIGTERM. An agent may learn of a deletion before its ingress proxy and other nodes do, and they
    * would then send clients to a stopped pod. Host-network pods are exempt because they share their IP address.
    */
-  #shouldWaitForDrain({ metadata, spec }: Pod, order: KillRequest, askedMs: number): boolean {
+  #shouldWaitForDrain({ metadata, spec }: Pod, order: KillRequest, requestedMs: number): boolean {
     const { clock, isCountedOn } = this.services;
     if (!isCountedOn || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
-    const waitMaxMs = Math.min(agentLimits.clientsWaitMaxMs, (order.deadlineMs() - askedMs) / 2);
-    return clock.monotonic() - askedMs < waitMaxMs && isCountedOn(order.podIP);
+    const waitMaxMs = Math.min(agentLimits.clientsWaitMaxMs, (order.deadlineMs() - requestedMs) / 2);
+    return clock.monotonic() - requestedMs < waitMaxMs && isCountedOn(order.podIP);
   }
 
   #begin(pod: Pod, order: KillRequest): PendingKill {
@@ -104,14 +105,14 @@ export class ContainerKiller {
     if (!container || !handler) return;
     const leftMs = order.deadlineMs() - this.services.clock.monotonic();
     if (leftMs <= 0) return;
-    const late = new AbortController();
-    const timer = this.services.clock.after(leftMs, () => late.abort(new Error('the grace period expired')));
+    const deadline = new AbortController();
+    const timer = this.services.clock.after(leftMs, () => deadline.abort(new Error('the grace period expired')));
     try {
       const warn = (reason: string, message: string) => this.services.event(pod, 'Warning', reason, message);
       const target = { container, id: order.state.id, podIP: order.podIP, warn };
-      await runHook(this.services, handler, target, leftMs, AbortSignal.any([signal, late.signal]));
+      await runHook(this.services, handler, target, leftMs, AbortSignal.any([signal, deadline.signal]));
     } catch (error) {
-      if (!signal.aborted && !late.signal.aborted) {
+      if (!signal.aborted && !deadline.signal.aborted) {
         this.services.event(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', container.name);
         this.services.logger.debug({ pod: pod.metadata.name, error: (error as Error).message }, 'preStop hook failed');
       }

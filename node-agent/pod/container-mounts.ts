@@ -72,8 +72,8 @@ export async function buildMounts(
  */
 function isRecursiveReadOnly({ name, recursiveReadOnly: wanted = 'Disabled' }: VolumeMount, can: boolean): boolean {
   if (can || wanted !== 'Enabled') return can && wanted !== 'Disabled';
-  const why = 'requested recursive read-only mode, but it is not supported by the runtime';
-  throw new ContainerConfigError(`failed to resolve recursive read-only mode: volume "${name}" ${why}`);
+  const reason = 'requested recursive read-only mode, but it is not supported by the runtime';
+  throw new ContainerConfigError(`failed to resolve recursive read-only mode: volume "${name}" ${reason}`);
 }
 
 /** Validates the path again: the API server has validated `subPathExpr`, but not the result of expanding it. */

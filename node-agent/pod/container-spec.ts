@@ -39,37 +39,37 @@ export interface ContainerInputs {
 }
 
 /** Throws ContainerConfigError if the security context forbids the image's user. */
-export function containerSpec(pod: Pod, container: Container, parts: ContainerInputs): ContainerSpec {
-  const lookUp = (name: string) => parts.environment.get(name);
+export function containerSpec(pod: Pod, container: Container, inputs: ContainerInputs): ContainerSpec {
+  const lookUp = (name: string) => inputs.environment.get(name);
   const expanded = (texts: readonly string[] | undefined) => texts?.map((text) => expand(text, lookUp));
   const command = expanded(container.command);
   const args = expanded(container.args);
   return {
     pod: identityOf(pod),
     name: container.name,
-    kind: parts.kind,
-    attempt: parts.attempt,
-    image: parts.image.id,
+    kind: inputs.kind,
+    attempt: inputs.attempt,
+    image: inputs.image.id,
     ...(command?.length ? { command } : {}),
     ...(args?.length ? { args } : {}),
     ...(container.workingDir ? { workingDir: container.workingDir } : {}),
-    env: [...parts.environment].map(([name, value]) => ({ name, value })),
-    mounts: parts.mounts,
-    devices: parts.devices,
-    ...(parts.cdiDevices?.length ? { cdiDevices: parts.cdiDevices } : {}),
+    env: [...inputs.environment].map(([name, value]) => ({ name, value })),
+    mounts: inputs.mounts,
+    devices: inputs.devices,
+    ...(inputs.cdiDevices?.length ? { cdiDevices: inputs.cdiDevices } : {}),
     stdin: container.stdin ?? false,
     stdinOnce: container.stdinOnce ?? false,
     tty: container.tty ?? false,
-    resources: resourcesOf(pod, container, parts.nodeMemoryBytes),
-    security: securityOf(pod, container, parts),
-    ...(parts.cgroupParent ? { cgroupParent: parts.cgroupParent } : {}),
-    targetId: parts.targetId,
+    resources: resourcesOf(pod, container, inputs.nodeMemoryBytes),
+    security: securityOf(pod, container, inputs),
+    ...(inputs.cgroupParent ? { cgroupParent: inputs.cgroupParent } : {}),
+    targetId: inputs.targetId,
     labels: {
-      [runtimeLabels.sandboxAttempt]: String(parts.sandboxAttempt),
-      ...(parts.round > 0 ? { [runtimeLabels.round]: String(parts.round) } : {}),
+      [runtimeLabels.sandboxAttempt]: String(inputs.sandboxAttempt),
+      ...(inputs.round > 0 ? { [runtimeLabels.round]: String(inputs.round) } : {}),
       [runtimeLabels.image]: container.image ?? '',
       [runtimeLabels.resources]: resourcesText(pod, container),
-      [runtimeLabels.imageId]: parts.image.repoDigests[0] ?? parts.image.id,
+      [runtimeLabels.imageId]: inputs.image.repoDigests[0] ?? inputs.image.id,
     },
   };
 }

@@ -31,10 +31,10 @@ export function containerStatus(
 ): ContainerStatus {
   const observed = seen.containers.get(container.name);
   const live = seen.sandbox ? currentOf(pod, seen, container.name) : observed?.current;
-  const beginsAnew = isOfEarlierRound(observed, roundOf(pod, seen));
-  const waiting = seen.waiting.get(container.name) ?? (beginsAnew ? RESTARTING_ALL : undefined);
+  const restarts = isOfEarlierRound(observed, roundOf(pod, seen));
+  const waiting = seen.waiting.get(container.name) ?? (restarts ? RESTARTING_ALL : undefined);
   const state: State =
-    !beginsAnew && staysTerminated(pod, container, kind, seen, observed)
+    !restarts && staysTerminated(pod, container, kind, seen, observed)
       ? { terminated: terminatedOf(observed.current, observed.terminationMessage, context) }
       : isRestartingAfterKill(pod, container, kind, seen, live) && !context.ended
         ? { waiting: waiting ?? { reason: 'ContainerCreating' } }

@@ -24,7 +24,7 @@ export async function ensureImage(
   services: PodServices,
   pod: Pod,
   container: Container,
-  backOff: RestartBackOff,
+  backoff: RestartBackOff,
 ): Promise<ImageInfo> {
   const reference = container.image ?? '';
   const policy = container.imagePullPolicy ?? pullPolicyOf(reference);
@@ -52,9 +52,9 @@ export async function ensureImage(
     throw new StartError('ErrImageNeverPull', message, agentLimits.backOffMs);
   }
   const key = `image ${reference}`;
-  waitForBackOff(services, key, reference, backOff, event);
+  waitForBackoff(services, key, reference, backoff, event);
   const hint = present && policy === 'Always' ? LOCAL_IMAGE_HINT : '';
-  const { image, by } = await pull(services, pod, container, key, backOff, event, hint);
+  const { image, by } = await pull(services, pod, container, key, backoff, event, hint);
   await services.imagePulled(reference, image.id, !present, by);
   return image;
 }
@@ -82,20 +82,24 @@ type RecordEvent = (type: 'Normal' | 'Warning', reason: string, message: string)
 /** The last pull error per pod and image, for the backoff message. */
 const lastErrors = new WeakMap<RestartBackOff, Map<string, string>>();
 
-function waitForBackOff(
+function waitForBackoff(
   services: PodServices,
   key: string,
   reference: string,
-  backOff: RestartBackOff,
+  backoff: RestartBackOff,
   event: RecordEvent,
 ): void {
   const nowMs = services.clock.monotonic();
-  const wait = backOff.waitSinceUpdate(key, nowMs);
+  const wait = backoff.waitSinceUpdate(key, nowMs);
   if (!wait) return;
   const message = `Back-off pulling image "${reference}"`;
   event('Normal', 'BackOff', message);
-  const why = lastErrors.get(backOff)?.get(key);
-  throw new StartError('ImagePullBackOff', why ? `${message}: ErrImagePull: ${why}` : message, wait.untilMs - nowMs);
+  const problem = lastErrors.get(backoff)?.get(key);
+  throw new StartError(
+    'ImagePullBackOff',
+    problem ? `${message}: ErrImagePull: ${problem}` : message,
+    wait.untilMs - nowMs,
+  );
 }
 
 async function pull(
@@ -103,7 +107,7 @@ async function pull(
   pod: Pod,
   container: Container,
   key: string,
-  backOff: RestartBackOff,
+  backoff: RestartBackOff,
   event: RecordEvent,
   hint: string,
 ): Promise<Pulled> {
@@ -119,16 +123,16 @@ async function pull(
       'Pulled',
       `Successfully pulled image "${reference}" in ${took} (${took} including waiting). Image size: ${image.sizeBytes} bytes.`,
     );
-    backOff.reset(key);
+    backoff.reset(key);
     return pulled;
   } catch (error) {
     if (error instanceof RuntimeError && error.kind === 'unavailable') throw error;
     const message = (error as Error).message + hint;
     event('Warning', 'Failed', `Failed to pull image "${reference}": ${message}`);
     const nowMs = services.clock.monotonic();
-    backOff.next(key, nowMs, nowMs);
-    const errors = lastErrors.get(backOff) ?? new Map<string, string>();
-    lastErrors.set(backOff, errors.set(key, message));
+    backoff.next(key, nowMs, nowMs);
+    const errors = lastErrors.get(backoff) ?? new Map<string, string>();
+    lastErrors.set(backoff, errors.set(key, message));
     throw new StartError('ErrImagePull', message, ERR_IMAGE_PULL_MS);
   }
 }
@@ -146,8 +150,8 @@ interface Pulled {
 async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: string): Promise<Pulled> {
   const { runtime } = services;
   const secrets = await secretsOf(services, pod, (missing) => {
-    const why = 'Unable to retrieve some image pull secrets';
-    const message = `${why} (${missing.join(', ')}); attempting to pull the image may not succeed.`;
+    const reason = 'Unable to retrieve some image pull secrets';
+    const message = `${reason} (${missing.join(', ')}); attempting to pull the image may not succeed.`;
     services.event(pod, 'Warning', 'FailedToRetrieveImagePullSecret', message);
   });
   const own = authsFor(reference, secrets);
@@ -171,11 +175,11 @@ async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: strin
 async function secretsOf(
   { config }: PodServices,
   { metadata, spec }: Pod,
-  tellMissing?: (names: readonly string[]) => void,
+  reportMissing?: (names: readonly string[]) => void,
 ): Promise<Secret[]> {
   const names = (spec.imagePullSecrets ?? []).map(({ name }) => name ?? '').filter(Boolean);
   const found = await Promise.all(names.map((name) => config.secret(metadata.namespace ?? '', name)));
   const missing = names.filter((_, i) => !found[i]);
-  if (missing.length > 0) tellMissing?.(missing);
+  if (missing.length > 0) reportMissing?.(missing);
   return found.filter((secret): secret is Secret => secret !== undefined);
 }

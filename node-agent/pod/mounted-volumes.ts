@@ -62,11 +62,11 @@ export class MountedVolumes {
     if (!this.record.volumesReady || stopped) return;
     this.#next?.cancel();
     // If the refresh fails, containers keep their current files.
-    let againMs: number | undefined = agentLimits.configRefreshMs;
+    let retryMs: number | undefined = agentLimits.configRefreshMs;
     try {
-      againMs = await this.services.volumes.refresh(pod, volumeSources(this.services, pod));
+      retryMs = await this.services.volumes.refresh(pod, volumeSources(this.services, pod));
     } finally {
-      if (againMs !== undefined) this.#next = this.services.clock.after(againMs, () => this.refresh());
+      if (retryMs !== undefined) this.#next = this.services.clock.after(retryMs, () => this.refresh());
     }
   }
 }

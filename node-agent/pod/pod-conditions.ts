@@ -35,7 +35,9 @@ export function conditionsOf(
     containersReady,
     { type: 'PodScheduled', status: 'True' },
     ...(restartingAll === undefined ? [] : [restartingOf(phase, restartingAll)]),
-    ...Object.entries(passing).flatMap(([type, why]): Draft[] => (why ? [{ type, status: 'True', ...why }] : [])),
+    ...Object.entries(passing).flatMap(([type, reason]): Draft[] =>
+      reason ? [{ type, status: 'True', ...reason }] : [],
+    ),
   ];
   return drafts.map((draft) => withTime(pod, draft, before, time));
 }

@@ -47,10 +47,10 @@ export class PodContainers {
   constructor(
     private readonly services: PodServices,
     host: ContainersHost,
-    chores: PodTasks,
+    tasks: PodTasks,
   ) {
     this.#host = host;
-    this.#tasks = chores;
+    this.#tasks = tasks;
     this.#killer = new ContainerKiller(services);
     const { runtime, transport, slots, clock, random } = services;
     this.#probes = new PodProbes({
@@ -232,9 +232,9 @@ export class PodContainers {
   }
 
   /** Marks a container for killing and kills it. */
-  end(name: string, doom: KillDecision): Promise<void> {
-    this.record.doomed.set(name, doom);
-    return this.#kill(doom.id, name, doom.message, doom.graceSeconds);
+  end(name: string, kill: KillDecision): Promise<void> {
+    this.record.doomed.set(name, kill);
+    return this.#kill(kill.id, name, kill.message, kill.graceSeconds);
   }
 
   async inspect(id: string, name: string, startError?: string): Promise<void> {
@@ -292,8 +292,11 @@ export class PodContainers {
 
   /** Returns the container's termination message from the status stored in the API. */
   #reportedMessage({ id }: ContainerState): string | undefined {
-    const ends = this.#reportedStatuses().flatMap(({ state, lastState }) => [state?.terminated, lastState?.terminated]);
-    return ends.find((end) => end?.containerID?.endsWith(id))?.message;
+    const terminations = this.#reportedStatuses().flatMap(({ state, lastState }) => [
+      state?.terminated,
+      lastState?.terminated,
+    ]);
+    return terminations.find((end) => end?.containerID?.endsWith(id))?.message;
   }
 
   #reportedStatuses(): readonly ContainerStatus[] {
@@ -319,8 +322,8 @@ export class PodContainers {
 
 /** Returns the probe results stored in the API for a container that an earlier agent started. */
 function earlierProbeResults({ id }: ContainerState, status: PodStatus | undefined): EarlierFindings | undefined {
-  const told = allContainerStatuses(status).find(({ containerID }) => containerID?.endsWith(id));
-  return told && { started: told.started ?? false, ready: told.ready };
+  const reported = allContainerStatuses(status).find(({ containerID }) => containerID?.endsWith(id));
+  return reported && { started: reported.started ?? false, ready: reported.ready };
 }
 
 /** The Failed event shows the reason for image errors and the message for all others. */

@@ -76,8 +76,8 @@ export function restartRule({ restartPolicy, restartPolicyRules }: Container, ex
 }
 
 /** Returns the statuses of a pod's regular, init and ephemeral containers. */
-export function allContainerStatuses(told: PodStatus | undefined): readonly ContainerStatus[] {
-  const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = told ?? {};
+export function allContainerStatuses(podStatus: PodStatus | undefined): readonly ContainerStatus[] {
+  const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = podStatus ?? {};
   return [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses] as ContainerStatus[];
 }
 
@@ -85,6 +85,6 @@ export function allContainerStatuses(told: PodStatus | undefined): readonly Cont
  * Returns a container's reported status if it is terminated. For a container that cannot restart, this stays valid
  * after the container has been removed.
  */
-export function findTerminatedStatus(told: PodStatus | undefined, name: string): ContainerStatus | undefined {
-  return allContainerStatuses(told).find((status) => status.name === name && status.state?.terminated);
+export function findTerminatedStatus(podStatus: PodStatus | undefined, name: string): ContainerStatus | undefined {
+  return allContainerStatuses(podStatus).find((status) => status.name === name && status.state?.terminated);
 }

@@ -32,15 +32,15 @@ export function writableStorageOf({ metadata, spec }: Pod): string[] {
   return spec.volumes.flatMap(({ name, hostPath, persistentVolumeClaim: claim }) => {
     if (!written.has(name)) return [];
     if (claim) return claim.readOnly ? [] : [`${metadata.namespace}/${claim.claimName}`];
-    const isFolder = hostPath && (!hostPath.type || hostPath.type.startsWith('Directory'));
-    return isFolder ? [path.resolve('/', hostPath.path)] : [];
+    const isDirectory = hostPath && (!hostPath.type || hostPath.type.startsWith('Directory'));
+    return isDirectory ? [path.resolve('/', hostPath.path)] : [];
   });
 }
 
 /** Whether a path in one list equals or contains a path in the other. */
-export function overlaps(folders: readonly string[], others: readonly string[]): boolean {
+export function overlaps(directories: readonly string[], others: readonly string[]): boolean {
   const isWithin = (one: string, outer: string) => one === outer || one.startsWith(outer === '/' ? '/' : `${outer}/`);
-  return folders.some((one) => others.some((other) => isWithin(one, other) || isWithin(other, one)));
+  return directories.some((one) => others.some((other) => isWithin(one, other) || isWithin(other, one)));
 }
 
 export const serializeFootprint = (pod: Pod): string => JSON.stringify(footprintOf(pod));

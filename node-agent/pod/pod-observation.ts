@@ -48,12 +48,12 @@ export function killForFailedProbe(
   type: 'Liveness' | 'Startup',
   graceSeconds: number | undefined,
 ): KillDecision {
-  const why = `failed ${type.toLowerCase()} probe`;
+  const reason = `failed ${type.toLowerCase()} probe`;
   if (spec.initContainers?.some((one) => one.name === name))
-    return { id, message: `Init container ${name} ${why}`, graceSeconds, restarts: true };
+    return { id, message: `Init container ${name} ${reason}`, graceSeconds, restarts: true };
   const own = spec.containers.find((one) => one.name === name)?.restartPolicy;
   const restarts = (own ?? spec.restartPolicy) !== 'Never';
-  return { id, message: `Container ${name} ${why}${restarts ? ', will be restarted' : ''}`, graceSeconds, restarts };
+  return { id, message: `Container ${name} ${reason}${restarts ? ', will be restarted' : ''}`, graceSeconds, restarts };
 }
 
 /** Why a container is not running. Reported as `state.waiting`. */
@@ -100,8 +100,8 @@ export function willRestart(
   kind: ContainerKind,
   { id, exitCode }: ContainerState,
 ): boolean {
-  const doom = seen.doomed.get(container.name);
-  return (doom?.id === id && doom.restarts) || restartsAfter(pod, container, kind, exitCode ?? 1);
+  const kill = seen.doomed.get(container.name);
+  return (kill?.id === id && kill.restarts) || restartsAfter(pod, container, kind, exitCode ?? 1);
 }
 
 export const isRunning = (observed: Pick<ObservedContainer, 'current'> | undefined): boolean =>

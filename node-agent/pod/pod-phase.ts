@@ -6,10 +6,10 @@ export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
 type Statuses = ReadonlyMap<string, ContainerStatus>;
 
-/** `ending` means that the pod is terminating, so no container restarts. */
-export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): Phase {
+/** `isTerminating` means that the pod is terminating, so no container restarts. */
+export function phaseOf(pod: Pod, statuses: Statuses, isTerminating: boolean): Phase {
   const counts = countsOf(pod, statuses);
-  if (ending) return phaseOfTerminating(pod, statuses, counts);
+  if (isTerminating) return phaseOfTerminating(pod, statuses, counts);
   const { initializing, starting, waiting, running, ended, good, restarting } = counts;
   if (counts.hasFailedToBegin) return 'Failed';
   if (initializing > 0 || waiting > 0 || (starting > 0 && !hasStarted(pod, statuses))) return 'Pending';
@@ -85,11 +85,13 @@ function countMain(
 
 /** The phase of a terminating pod. A container that never ran counts as failed. */
 function phaseOfTerminating({ spec }: Pod, statuses: Statuses, { running }: Counts): Phase {
-  const ends = spec.containers
+  const terminations = spec.containers
     .map(({ name }): Partial<ContainerStatus> => statuses.get(name) ?? {})
     .filter(({ state }) => !state?.running);
-  const isAnyMissing = ends.some((status) => !lastTerminationOf(status));
+  const isAnyMissing = terminations.some((status) => !lastTerminationOf(status));
   if (running > 0 || [...statuses.values()].some(({ state }) => state?.running))
     return isAnyMissing ? 'Pending' : 'Running';
-  return isAnyMissing || ends.some((status) => lastTerminationOf(status)!.exitCode !== 0) ? 'Failed' : 'Succeeded';
+  return isAnyMissing || terminations.some((status) => lastTerminationOf(status)!.exitCode !== 0)
+    ? 'Failed'
+    : 'Succeeded';
 }

@@ -220,8 +220,8 @@ class Planner implements PodPlan {
    * containers.
    */
   #reportedAttempts({ name }: Container): number {
-    const told = allContainerStatuses(this.pod.status).find((status) => status.name === name);
-    return told?.containerID ? told.restartCount + 1 : 0;
+    const reported = allContainerStatuses(this.pod.status).find((status) => status.name === name);
+    return reported?.containerID ? reported.restartCount + 1 : 0;
   }
 
   #restartsAfter(container: Container, kind: ContainerKind, state: ContainerState): boolean {

@@ -63,9 +63,9 @@ export class PodSandbox {
 
   /** Without this Event, a process that waits for a cluster DNS name would hang with no explanation. */
   #reportMissingDns(pod: Pod): void {
-    const why =
+    const reason =
       'cluster DNS is not available on this node because the node agent is not running as root, so Service names will not resolve. Falling back to "Default" policy, which uses the DNS settings of the host.';
-    this.services.event(pod, 'Warning', 'MissingClusterDNS', why);
+    this.services.event(pod, 'Warning', 'MissingClusterDNS', reason);
   }
 
   async #runtimeHandler(): Promise<string | undefined> {

@@ -75,14 +75,18 @@ export function podStatus(
     PodResizeInProgress: resizeInProgress(pod, seen),
     DisruptionTarget: verdict?.isDisruption && { reason: 'TerminationByKubelet', message: verdict.message },
   };
-  const told = { sandboxReady, passing, restartingAll: mayRestartAll(pod) ? isRestartingAll(pod, seen) : undefined };
+  const observed = {
+    sandboxReady,
+    passing,
+    restartingAll: mayRestartAll(pod) ? isRestartingAll(pod, seen) : undefined,
+  };
   const ips = pod.spec.hostNetwork ? context.hostIPs : (sandbox?.ips ?? []);
   const known = ips.length > 0 ? ips : (before?.podIPs ?? []).map(({ ip }) => ip);
   const generation = pod.metadata.generation;
   return {
     ...(generation ? { observedGeneration: generation } : {}),
     phase,
-    conditions: conditionsOf(pod, phase, all, told, earlier, time) as PodStatus['conditions'],
+    conditions: conditionsOf(pod, phase, all, observed, earlier, time) as PodStatus['conditions'],
     ...(verdict && isTerminalPhase(phase) ? { message: verdict.message, reason: verdict.reason } : {}),
     ...(context.hostIPs[0] ? { hostIP: context.hostIPs[0], hostIPs: context.hostIPs.map((ip) => ({ ip })) } : {}),
     ...(known[0] ? { podIP: known[0], podIPs: known.map((ip) => ({ ip })) } : {}),
@@ -114,13 +118,13 @@ function withReportedTermination(
   status: ContainerStatus,
   before: PodStatus | undefined,
 ): ContainerStatus {
-  const told = (before?.initContainerStatuses as ContainerStatus[] | undefined)?.find(
+  const reported = (before?.initContainerStatuses as ContainerStatus[] | undefined)?.find(
     ({ name }) => name === status.name,
   );
-  const end = told?.state?.terminated;
+  const end = reported?.state?.terminated;
   if (!end || status.state?.terminated || pod.spec.restartPolicy === 'Always' || mayRestartAll(pod)) return status;
   if (restartsAfter(pod, container, 'init', end.exitCode)) return status;
-  return { ...status, state: told.state!, ready: told.ready };
+  return { ...status, state: reported.state!, ready: reported.ready };
 }
 
 function finalPhase(

@@ -26,11 +26,11 @@ export class ExecSlots {
       if (isHeld) this.#leave();
       isHeld = false;
     };
-    const late = this.clock.after(HELD_MS_MAX, leave);
+    const timer = this.clock.after(HELD_MS_MAX, leave);
     try {
       return await work();
     } finally {
-      late.cancel();
+      timer.cancel();
       leave();
     }
   }

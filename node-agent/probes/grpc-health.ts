@@ -27,9 +27,9 @@ export async function checkHealth(
   let isConnected = false;
   session.once('remoteSettings', () => (isConnected = true));
   session.on('error', () => {}); // The call reports the error.
-  const late = `timeout: health rpc did not complete within ${goDuration(timeoutMs)}`;
+  const timeoutMessage = `timeout: health rpc did not complete within ${goDuration(timeoutMs)}`;
   const call = new AbortController();
-  const onAbort = () => call.abort(isConnected ? new Error(late) : signal.reason);
+  const onAbort = () => call.abort(isConnected ? new Error(timeoutMessage) : signal.reason);
   signal.addEventListener('abort', onAbort, { once: true });
   let status = 0;
   try {
@@ -37,14 +37,14 @@ export async function checkHealth(
     await callOver(session, { method, request: service === '' ? {} : { service }, onMessage }, call.signal);
     return STATUSES[status] ?? 'UNKNOWN';
   } catch (error) {
-    throw told(error as Error);
+    throw toProbeError(error as Error);
   } finally {
     signal.removeEventListener('abort', onAbort);
     session.destroy();
   }
 }
 
-function told(error: Error): Error {
+function toProbeError(error: Error): Error {
   if (!(error instanceof GrpcError)) return error;
   if (error.cause instanceof Error) return error.cause;
   if (error.code === grpcCode.unimplemented)

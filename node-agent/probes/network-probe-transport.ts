@@ -39,8 +39,9 @@ export class NetworkProbeTransport implements ProbeTransport {
     } catch (error) {
       const { message, name } = error as Error;
       if (/^(error|timeout):/.test(message)) throw error;
-      const why = name === 'TimeoutError' ? 'context deadline exceeded' : dialError(host, port, error as Error).message;
-      throw new Error(`timeout: failed to connect service "${authority}" within ${timeoutMs / 1_000}s: ${why}`);
+      const reason =
+        name === 'TimeoutError' ? 'context deadline exceeded' : dialError(host, port, error as Error).message;
+      throw new Error(`timeout: failed to connect service "${authority}" within ${timeoutMs / 1_000}s: ${reason}`);
     }
   }
 }
@@ -61,7 +62,7 @@ const authorityOf = (host: string, port: number): string => `${host.includes(':'
 /** Translates Node's socket errors into Go's messages. */
 function dialError(host: string, port: number, error: Error): Error {
   const code = (error as NodeJS.ErrnoException).code;
-  const words: Record<string, string> = {
+  const messages: Record<string, string> = {
     ECONNREFUSED: 'connect: connection refused',
     EHOSTUNREACH: 'connect: no route to host',
     ENETUNREACH: 'connect: network is unreachable',
@@ -69,7 +70,7 @@ function dialError(host: string, port: number, error: Error): Error {
   };
   if (code === 'ECONNRESET') return new Error('read: connection reset by peer');
   if (/wrong version number|packet length too long/.test(error.message)) return new Error(`http: ${NOT_TLS}`);
-  const text = code === undefined ? undefined : words[code];
+  const text = code === undefined ? undefined : messages[code];
   return new Error(text ? `dial tcp ${authorityOf(host, port)}: ${text}` : error.message);
 }
 

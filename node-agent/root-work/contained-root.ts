@@ -33,10 +33,10 @@ export class ContainedRoot {
   readonly run: RootWork = async (task) => {
     const whyNotOurselves = await tried(task);
     if (whyNotOurselves === undefined) return;
-    const why = await this.#send(task).catch(
+    const reason = await this.#send(task).catch(
       (error: unknown) => `${whyNotOurselves}; and Docker can't do it as root: ${messageOf(error)}`,
     );
-    if (why !== undefined) throw new VolumeError(why);
+    if (reason !== undefined) throw new VolumeError(reason);
   };
 
   /** Starts a separate root process. Throws RuntimeError. */
@@ -68,25 +68,25 @@ export class ContainedRoot {
   #startWorker(): Promise<RootProcess> {
     const started = this.start([process.execPath, worker]);
     const ended = started.then((running) => this.#listen(running));
-    void ended.catch(messageOf).then((why) => this.#lost(started, why));
+    void ended.catch(messageOf).then((reason) => this.#lost(started, reason));
     return started;
   }
 
   /** Dispatches replies until the worker exits, then returns its stderr. */
   async #listen({ stdout, stderr }: RootProcess): Promise<string> {
-    const said = text(stderr);
+    const errorOutput = text(stderr);
     for await (const line of createInterface({ input: stdout })) {
       const { id, why }: RootReply = JSON.parse(line);
       this.#waiting.get(id)?.resolve(why);
     }
-    return (await said).trim();
+    return (await errorOutput).trim();
   }
 
   /** Rejects the pending requests, unless this worker was stopped on purpose or has been replaced. */
-  #lost(process: Promise<RootProcess>, why: string): void {
+  #lost(process: Promise<RootProcess>, reason: string): void {
     if (this.#process !== process) return;
     this.#process = undefined;
-    for (const { reject } of this.#waiting.values()) reject(new Error(why || 'its process has ended'));
+    for (const { reject } of this.#waiting.values()) reject(new Error(reason || 'its process has ended'));
   }
 }
 

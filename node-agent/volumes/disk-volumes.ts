@@ -120,11 +120,11 @@ export class DiskVolumes implements PodVolumes {
     if (!volume) throw new VolumeError(`pod has no volume "${volumeName}"`);
     const digest = createHash('sha256').update(subPath).digest('hex').slice(0, 16);
     const target = join(this.pods.of(pod.metadata.uid), 'subpaths', volumeName, digest);
-    const folder = volume.hostPath?.path ?? this.pods.volume(pod.metadata.uid, volumeName);
+    const directory = volume.hostPath?.path ?? this.pods.volume(pod.metadata.uid, volumeName);
     // Image directories are shared between pods, so nothing may be created in them.
-    if (volume.image && !existsSync(join(folder, subPath)))
+    if (volume.image && !existsSync(join(directory, subPath)))
       throw new VolumeError(`subPath "${subPath}" is not in the image`);
-    await this.asRoot({ kind: 'sub-path', volume: folder, subPath, target });
+    await this.asRoot({ kind: 'sub-path', volume: directory, subPath, target });
     return target;
   }
 
@@ -149,9 +149,9 @@ export class DiskVolumes implements PodVolumes {
   }
 
   async release(podUid: string): Promise<void> {
-    const parts = join(this.pods.of(podUid), 'subpaths');
+    const subPathsDirectory = join(this.pods.of(podUid), 'subpaths');
     // subPath bind mounts would keep the volumes' file systems busy.
-    if (existsSync(parts)) await this.asRoot({ kind: 'unmount', path: parts });
+    if (existsSync(subPathsDirectory)) await this.asRoot({ kind: 'unmount', path: subPathsDirectory });
     await this.options.published?.remove(podUid);
     await this.drivers.leave(podUid);
   }
@@ -167,12 +167,12 @@ export class DiskVolumes implements PodVolumes {
       });
   }
 
-  makeFolder(folder: VolumeDirectory): Promise<string> {
-    return this.folders.make(folder);
+  makeFolder(directory: VolumeDirectory): Promise<string> {
+    return this.folders.make(directory);
   }
 
-  removeFolder(folder: VolumeDirectory): Promise<void> {
-    return this.folders.remove(folder);
+  removeFolder(directory: VolumeDirectory): Promise<void> {
+    return this.folders.remove(directory);
   }
 
   async list(): Promise<readonly string[]> {

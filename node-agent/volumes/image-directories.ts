@@ -13,7 +13,7 @@ import { VolumeError, type VolumeImage } from './pod-volumes.js';
 
 /** The stubs that the container engine adds to every container as mount points. */
 const STUB_FILES = ['.dockerenv', 'dev/console', 'etc/hostname', 'etc/hosts', 'etc/resolv.conf', 'etc/mtab'];
-const STUB_FOLDERS = ['dev/pts', 'dev/shm', 'dev', 'etc', 'proc', 'sys'];
+const STUB_DIRECTORIES = ['dev/pts', 'dev/shm', 'dev', 'etc', 'proc', 'sys'];
 
 export class ImageDirectories {
   /** Keyed by directory. */
@@ -32,14 +32,14 @@ export class ImageDirectories {
   async place(link: string, image: () => Promise<VolumeImage>): Promise<void> {
     if ((await readlink(link).catch(() => undefined)) !== undefined) return;
     const found = await image();
-    const folder = join(this.root, found.id.replace(/^.*:/, ''));
-    this.#wanted.set(folder, (this.#wanted.get(folder) ?? 0) + 1);
+    const directory = join(this.root, found.id.replace(/^.*:/, ''));
+    this.#wanted.set(directory, (this.#wanted.get(directory) ?? 0) + 1);
     try {
-      await this.#unpacked(folder, found);
+      await this.#unpacked(directory, found);
       await mkdir(dirname(link), { recursive: true, mode: 0o755 });
-      await symlink(folder, link);
+      await symlink(directory, link);
     } finally {
-      this.#wanted.set(folder, this.#wanted.get(folder)! - 1);
+      this.#wanted.set(directory, this.#wanted.get(directory)! - 1);
     }
   }
 
@@ -52,7 +52,8 @@ export class ImageDirectories {
     const used = new Set(
       (await Promise.all(pods.map((pod) => this.#linkedFrom(join(this.pods, pod, 'volumes'))))).flat(),
     );
-    for (const folder of left) if (!used.has(folder) && !this.#wanted.get(folder)) await this.#remove(folder);
+    for (const directory of left)
+      if (!used.has(directory) && !this.#wanted.get(directory)) await this.#remove(directory);
   }
 
   async #linkedFrom(volumes: string): Promise<string[]> {
@@ -62,36 +63,36 @@ export class ImageDirectories {
   }
 
   /** Renames first, so that a partly deleted directory is never mistaken for an image. */
-  async #remove(folder: string): Promise<void> {
-    const gone = join(this.root, `.gone-${basename(folder)}`);
-    await rename(folder, gone).catch(() => {}); // An earlier attempt may already have renamed it.
+  async #remove(directory: string): Promise<void> {
+    const gone = join(this.root, `.gone-${basename(directory)}`);
+    await rename(directory, gone).catch(() => {}); // An earlier attempt may already have renamed it.
     await this.asRoot({ kind: 'remove', path: gone });
   }
 
-  #unpacked(folder: string, image: VolumeImage): Promise<void> {
-    const running = this.#unpacking.get(folder);
+  #unpacked(directory: string, image: VolumeImage): Promise<void> {
+    const running = this.#unpacking.get(directory);
     if (running) return running;
-    const work = this.#unpack(folder, image).finally(() => this.#unpacking.delete(folder));
-    this.#unpacking.set(folder, work);
+    const work = this.#unpack(directory, image).finally(() => this.#unpacking.delete(directory));
+    this.#unpacking.set(directory, work);
     return work;
   }
 
-  async #unpack(folder: string, image: VolumeImage): Promise<void> {
-    if (existsSync(folder)) return;
-    const fresh = join(this.root, `.new-${basename(folder)}`);
+  async #unpack(directory: string, image: VolumeImage): Promise<void> {
+    if (existsSync(directory)) return;
+    const fresh = join(this.root, `.new-${basename(directory)}`);
     await this.asRoot({ kind: 'remove', path: fresh });
     await mkdir(fresh, { recursive: true, mode: 0o755 });
     await image.unpack((archive) => extract(archive, fresh));
     await dropStubs(fresh);
-    await rename(fresh, folder); // The rename marks the image as complete.
+    await rename(fresh, directory); // The rename marks the image as complete.
   }
 }
 
 /** Preserves the image's file owners if this process has the permission. */
-async function extract(archive: Readable, folder: string): Promise<void> {
-  const tar = spawn('tar', ['-xpf', '-', '--numeric-owner', '-C', folder], { stdio: ['pipe', 'ignore', 'pipe'] });
-  let why = '';
-  const note = (words: string) => (why = (why + words).slice(-1_000));
+async function extract(archive: Readable, directory: string): Promise<void> {
+  const tar = spawn('tar', ['-xpf', '-', '--numeric-owner', '-C', directory], { stdio: ['pipe', 'ignore', 'pipe'] });
+  let reason = '';
+  const note = (text: string) => (reason = (reason + text).slice(-1_000));
   tar.stderr.on('data', (bytes: Buffer) => note(bytes.toString()));
   tar.stdin.on('error', () => archive.resume()); // tar stops reading after the last entry.
   archive.on('error', ({ message }) => {
@@ -100,23 +101,23 @@ async function extract(archive: Readable, folder: string): Promise<void> {
   });
   archive.pipe(tar.stdin);
   const [code] = (await once(tar, 'close')) as [number | null];
-  if (code !== 0) throw new VolumeError(`an image can't be unpacked: ${why.trim()}`);
+  if (code !== 0) throw new VolumeError(`an image can't be unpacked: ${reason.trim()}`);
 }
 
 /**
  * Removes the engine's stubs. Non-empty files and directories belong to the image and are kept. Symlinks are not
  * followed, because they could point outside the image.
  */
-async function dropStubs(folder: string): Promise<void> {
-  const kindOf = (name: string) => lstat(join(folder, name)).catch(() => undefined);
+async function dropStubs(directory: string): Promise<void> {
+  const kindOf = (name: string) => lstat(join(directory, name)).catch(() => undefined);
   for (const name of STUB_FILES) {
     const parent = await kindOf(dirname(name));
     const found = parent?.isDirectory() ? await kindOf(name) : undefined;
     if (!found) continue;
-    const path = join(folder, name);
+    const path = join(directory, name);
     const isStub = found.isSymbolicLink() ? (await readlink(path)) === '/proc/mounts' : found.size === 0;
     if (isStub && !found.isDirectory()) await unlink(path);
   }
-  for (const name of STUB_FOLDERS)
-    if ((await kindOf(dirname(name)))?.isDirectory()) await rmdir(join(folder, name)).catch(() => {});
+  for (const name of STUB_DIRECTORIES)
+    if ((await kindOf(dirname(name)))?.isDirectory()) await rmdir(join(directory, name)).catch(() => {});
 }

@@ -10,8 +10,8 @@ export function mountsBelow({ spec }: Pod, volume: string): ReadonlySet<string> 
       // With a subPath, the mount path is not the volume's root.
       if (outer.name !== volume || outer.subPath || outer.subPathExpr) continue;
       for (const { mountPath } of volumeMounts) {
-        const place = posix.relative(outer.mountPath, mountPath);
-        if (place !== '' && place.split('/')[0] !== '..') below.add(place);
+        const relativePath = posix.relative(outer.mountPath, mountPath);
+        if (relativePath !== '' && relativePath.split('/')[0] !== '..') below.add(relativePath);
       }
     }
   }

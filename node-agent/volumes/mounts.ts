@@ -42,16 +42,17 @@ export async function isShared(path: string): Promise<boolean> {
   return / shared:\d+ .*- /.test(top?.line ?? '');
 }
 
-const isIn = (path: string, folder: string) => path === folder || path.startsWith(folder === '/' ? '/' : `${folder}/`);
+const isIn = (path: string, directory: string) =>
+  path === directory || path.startsWith(directory === '/' ? '/' : `${directory}/`);
 
 /**
  * Whether the path is a mount point. Checks through the parent directory first, because accessing the mount itself can
  * hang if its server is unavailable.
  */
 export async function isMounted(path: string): Promise<boolean> {
-  const folder = await realpath(dirname(path)).catch(() => undefined);
-  const place = folder && join(folder, basename(path));
-  if (place && (await mountsBelow(folder)).includes(place)) return true;
+  const directory = await realpath(dirname(path)).catch(() => undefined);
+  const location = directory && join(directory, basename(path));
+  if (location && (await mountsBelow(directory)).includes(location)) return true;
   const real = await realpath(path).catch(() => undefined);
   return real !== undefined && (await mountsBelow(real)).includes(real);
 }

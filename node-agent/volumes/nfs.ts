@@ -18,12 +18,16 @@ type NfsTask = Extract<RootTask, { kind: 'nfs' }>;
  * Pure.
  */
 export function nfsTask(
-  { server, path: folder, readOnly }: { readonly server: string; readonly path: string; readonly readOnly?: boolean },
+  {
+    server,
+    path: directory,
+    readOnly,
+  }: { readonly server: string; readonly path: string; readonly readOnly?: boolean },
   path: string,
   options: readonly string[] = [],
 ): NfsTask {
   const host = server.includes(':') && !server.startsWith('[') ? `[${server}]` : server;
-  return { kind: 'nfs', source: `${host}:${folder}`, options: [...(readOnly ? ['ro'] : []), ...options], path };
+  return { kind: 'nfs', source: `${host}:${directory}`, options: [...(readOnly ? ['ro'] : []), ...options], path };
 }
 
 /** Idempotent. Throws VolumeError with the message of mount(8). */

@@ -69,9 +69,9 @@ export interface PodVolumes {
   /** Unmounts and deletes all of the pod's volumes and files. */
   remove(podUid: string): Promise<void>;
   /** Creates the directory of a persistent volume, which outlives pods, and returns its path. Throws VolumeError. */
-  makeFolder(folder: VolumeDirectory): Promise<string>;
+  makeFolder(directory: VolumeDirectory): Promise<string>;
   /** Deletes a persistent volume's directory and its contents. Throws VolumeError. */
-  removeFolder(folder: VolumeDirectory): Promise<void>;
+  removeFolder(directory: VolumeDirectory): Promise<void>;
   /** Returns the UIDs of the pods that have data on disk. */
   list(): Promise<readonly string[]>;
   /** The machine's own resolv.conf content, safe to use in pods (no 127.0.0.53). */

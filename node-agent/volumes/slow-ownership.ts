@@ -4,9 +4,13 @@ import type { Clock } from '../../runtime/process/clock.js';
 /** The kubelet warns after the same delay. */
 const SLOW_MS = 30_000;
 
-/** Calls `tell` once if `work` is slow. Settles with `work`. */
-export async function reportIfSlow(work: Promise<void>, clock: Pick<Clock, 'after'>, tell: () => void): Promise<void> {
-  const timer = clock.after(SLOW_MS, tell);
+/** Calls `onSlow` once if `work` is slow. Settles with `work`. */
+export async function reportIfSlow(
+  work: Promise<void>,
+  clock: Pick<Clock, 'after'>,
+  onSlow: () => void,
+): Promise<void> {
+  const timer = clock.after(SLOW_MS, onSlow);
   try {
     await work;
   } finally {

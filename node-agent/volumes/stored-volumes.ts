@@ -37,24 +37,24 @@ export class StoredVolumes {
 
   /**
    * Sets up a claim's volume and returns its path, which is a device for `volumeMode: Block`. Local storage is
-   * symlinked at `place` rather than mounted: nested mounts stay visible to the pod, and deleting the pod's directory
+   * symlinked at `volumePath` rather than mounted: nested mounts stay visible to the pod, and deleting the pod's directory
    * can never follow the link into the data. An existing setup is reused, even while the claim cannot be looked up.
    * Throws VolumeError.
    */
-  async ofClaim(pod: Pod, volume: Volume, sources: VolumeSources, place: string): Promise<string> {
-    const known = await readlink(place).catch(() => undefined);
+  async ofClaim(pod: Pod, volume: Volume, sources: VolumeSources, volumePath: string): Promise<string> {
+    const known = await readlink(volumePath).catch(() => undefined);
     if (known !== undefined && !isOfDriver(known)) return known;
-    const mounted = await this.drivers.present(place);
+    const mounted = await this.drivers.present(volumePath);
     if (mounted !== undefined) return mounted;
-    if (await isMounted(place)) return place;
+    if (await isMounted(volumePath)) return volumePath;
     const claim = claimNameOf(pod, volume)!;
     const claimed = await sources.volume(claim);
     if (!claimed) throw new VolumeError(`persistentvolumeclaim "${claim}" is not bound`);
     const { csi, nfs, mountOptions } = claimed.spec;
-    if (csi) return this.drivers.mount(pod, volume, sources, place, claimed);
+    if (csi) return this.drivers.mount(pod, volume, sources, volumePath, claimed);
     if (nfs) {
-      await this.asRoot(nfsTask(nfs, place, mountOptions));
-      return place;
+      await this.asRoot(nfsTask(nfs, volumePath, mountOptions));
+      return volumePath;
     }
     const path = await this.#pathOf(claimed);
     const group = writersOf(pod);
@@ -63,8 +63,8 @@ export class StoredVolumes {
       await reportIfSlow(this.asRoot({ kind: 'group', path, group }), this.clock, () =>
         sources.ownershipIsSlow(volume.name),
       );
-    await mkdir(dirname(place), { recursive: true, mode: 0o755 });
-    await symlink(path, place); // The symlink marks the setup as complete.
+    await mkdir(dirname(volumePath), { recursive: true, mode: 0o755 });
+    await symlink(path, volumePath); // The symlink marks the setup as complete.
     return path;
   }
 
@@ -73,7 +73,7 @@ export class StoredVolumes {
     if (local) {
       if (volumeMode === 'Block') return deviceAt(local.path);
       const simulated = local.path.startsWith(SIMULATED_VOLUMES_PATH) ? directoryOfVolume(volume) : undefined;
-      return simulated ? this.folders.make(simulated) : folderAt(local.path);
+      return simulated ? this.folders.make(simulated) : directoryAt(local.path);
     }
     if (hostPath && volumeMode !== 'Block') {
       await this.asRoot({ kind: 'host-path', hostPath });
@@ -85,7 +85,7 @@ export class StoredVolumes {
   }
 }
 
-async function folderAt(path: string): Promise<string> {
+async function directoryAt(path: string): Promise<string> {
   const found = await stat(path).catch(() => undefined);
   if (!found) throw new VolumeError(`path "${path}" does not exist`);
   if (!found.isDirectory()) throw new VolumeError(`path "${path}" is not a directory`);

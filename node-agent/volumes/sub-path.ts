@@ -12,8 +12,8 @@ const { O_DIRECTORY, O_NOFOLLOW } = constants;
 const PERMISSIONS = 0o7777;
 
 export function isInside(base: string, path: string): boolean {
-  const way = relative(base, path);
-  return way !== '..' && !way.startsWith('../') && !way.startsWith('/'); // A name such as `..data` is inside.
+  const relativePath = relative(base, path);
+  return relativePath !== '..' && !relativePath.startsWith('../') && !relativePath.startsWith('/'); // A name such as `..data` is inside.
 }
 
 /** Normalizes a subPath. Throws VolumeError if it is absolute or contains `..`. */
@@ -38,8 +38,8 @@ async function resolvedParts(base: string, subPath: string): Promise<string[]> {
     });
     if (real === undefined) continue;
     if (!isInside(base, real)) throw new VolumeError(`subPath "${subPath}" leads out of its volume`);
-    const way = relative(base, real);
-    return [...(way ? way.split('/') : []), ...parts.slice(existing)];
+    const relativePath = relative(base, real);
+    return [...(relativePath ? relativePath.split('/') : []), ...parts.slice(existing)];
   }
   throw new VolumeError(`the volume of subPath "${subPath}" is not there`);
 }

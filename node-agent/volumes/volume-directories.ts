@@ -29,8 +29,8 @@ export class VolumeDirectories {
   ) {}
 
   /** An existing directory is left unchanged, including the modes that pods have set. Throws VolumeError. */
-  async make(folder: VolumeDirectory): Promise<string> {
-    const name = nameOf(folder);
+  async make(directory: VolumeDirectory): Promise<string> {
+    const name = nameOf(directory);
     const [path, fresh] = [join(this.root, name), join(this.root, `.new-${name}`)];
     if (existsSync(path)) return path;
     await mkdir(fresh, { recursive: true, mode: 0o700 });
@@ -40,8 +40,8 @@ export class VolumeDirectories {
   }
 
   /** May be slow. Concurrent calls share one deletion. Throws VolumeError. */
-  remove(folder: VolumeDirectory): Promise<void> {
-    const name = nameOf(folder);
+  remove(directory: VolumeDirectory): Promise<void> {
+    const name = nameOf(directory);
     const path = join(this.root, name);
     const running = this.#removals.get(path);
     if (running) return running;

@@ -8,8 +8,8 @@ import { VolumeError } from './pod-volumes.js';
 import { isInside, O_PATH } from './sub-path.js';
 
 /** Throws VolumeError, including for a file larger than `bytesMax`. */
-export async function readVolumeFile(folder: string, path: string, bytesMax: number): Promise<string> {
-  const base = await realpath(folder);
+export async function readVolumeFile(directory: string, path: string, bytesMax: number): Promise<string> {
+  const base = await realpath(directory);
   const found = await open(join(base, path), O_PATH).catch(({ code }: NodeJS.ErrnoException) => {
     throw new VolumeError(`cannot read "${path}": ${code}`);
   });

@@ -13,7 +13,7 @@ import { VolumeError, type VolumeSources } from './pod-volumes.js';
 import { TokenCache } from './token-cache.js';
 import { contentOf } from './volume-content.js';
 
-interface WrittenVolumesParts {
+interface WrittenVolumesDependencies {
   readonly folders: PodDirectories;
   readonly clock: Clock;
   readonly allocatable: () => NodeAllocatable;
@@ -25,8 +25,8 @@ function timestampOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 19).replace(/[-T:]/g, '_');
 }
 
-function digestOf(content: VolumeContent, places: ReadonlySet<string>): string {
-  const hash = createHash('sha256').update(JSON.stringify([...places]));
+function digestOf(content: VolumeContent, mountPoints: ReadonlySet<string>): string {
+  const hash = createHash('sha256').update(JSON.stringify([...mountPoints]));
   for (const [path, { data, mode }] of content) hash.update(JSON.stringify([path, mode, data.length])).update(data);
   return hash.digest('base64url');
 }
@@ -39,7 +39,7 @@ export class WrittenVolumes {
    */
   readonly #digests = new Map<string, Map<string, string>>();
 
-  constructor(private readonly parts: WrittenVolumesParts) {
+  constructor(private readonly parts: WrittenVolumesDependencies) {
     this.#tokens = new TokenCache(parts.clock);
   }
 
@@ -60,8 +60,8 @@ export class WrittenVolumes {
     const token = (path: string, audience: string, seconds: number) =>
       this.#tokens.token(`${uid}/${volume.name}/${path}`, audience, seconds, sources);
     const content = await contentOf(volume, { pod, sources, tokens: { token }, node: allocatable(), isRoot });
-    const places = mountsBelow(pod, volume.name);
-    const digest = digestOf(content, places);
+    const mountPoints = mountsBelow(pod, volume.name);
+    const digest = digestOf(content, mountPoints);
     const digests = this.#digests.get(uid) ?? new Map<string, string>();
     if (digests.get(volume.name) === digest) return;
     digests.delete(volume.name); // A failed write may still have changed the files.
@@ -75,7 +75,7 @@ export class WrittenVolumes {
       if (gid !== undefined) await asRoot({ kind: 'group', path: directory, group: { gid, readOnly: true } });
     });
     // Create nested mount points here, because containers mount the volume read-only.
-    for (const place of places) await mkdir(join(path, place), { recursive: true, mode: 0o755 });
+    for (const mountPoint of mountPoints) await mkdir(join(path, mountPoint), { recursive: true, mode: 0o755 });
     this.#digests.set(uid, digests.set(volume.name, digest));
   }
 

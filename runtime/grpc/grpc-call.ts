@@ -25,7 +25,7 @@ interface Call<Q extends Fields, A extends Fields> {
  */
 export async function callOver<Q extends Fields, A extends Fields>(
   session: ClientHttp2Session,
-  { method: { path, request: asked, reply }, request, onMessage, deadlineMs }: Call<Q, A>,
+  { method: { path, request: requestType, reply }, request, onMessage, deadlineMs }: Call<Q, A>,
   signal?: AbortSignal,
 ): Promise<void> {
   const stream = session.request({
@@ -35,7 +35,7 @@ export async function callOver<Q extends Fields, A extends Fields>(
     te: 'trailers',
     ...(deadlineMs === undefined ? {} : { 'grpc-timeout': `${Math.ceil(deadlineMs)}m` }),
   });
-  stream.end(framed(encode(asked, request)));
+  stream.end(framed(encode(requestType, request)));
   try {
     await ended(stream, (bytes) => onMessage(decode(reply, bytes)), signal);
   } finally {
@@ -52,11 +52,11 @@ function ended(stream: ClientHttp2Stream, onMessage: (bytes: Buffer) => void, si
     };
     signal?.addEventListener('abort', cancel, { once: true });
     const frames = new Frames();
-    let [status, words] = ['', ''];
+    let [status, text] = ['', ''];
     const note = (headers: Record<string, unknown>) => {
-      const { 'grpc-status': code, 'grpc-message': said } = headers;
+      const { 'grpc-status': code, 'grpc-message': grpcMessage } = headers;
       if (typeof code === 'string') status = code;
-      if (typeof said === 'string') words = said;
+      if (typeof grpcMessage === 'string') text = grpcMessage;
     };
     stream.on('response', note);
     stream.on('trailers', note);
@@ -71,7 +71,7 @@ function ended(stream: ClientHttp2Stream, onMessage: (bytes: Buffer) => void, si
     stream.on('close', () => {
       if (status === '0') resolve();
       else if (status === '') reject(new GrpcError(grpcCode.unavailable, 'the connection was closed'));
-      else reject(new GrpcError(Number(status), unescaped(words)));
+      else reject(new GrpcError(Number(status), unescaped(text)));
     });
   });
 }
@@ -83,8 +83,8 @@ function brokenBy(error: Error): GrpcError {
 }
 
 /** Percent-decodes `grpc-message`. Tolerates malformed escapes and invalid UTF-8. */
-const unescaped = (words: string): string =>
+const unescaped = (message: string): string =>
   Buffer.from(
-    words.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
+    message.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
     'latin1',
   ).toString();

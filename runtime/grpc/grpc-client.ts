@@ -30,12 +30,12 @@ export class GrpcClient {
   ): Promise<Message<A>> {
     let reply: Message<A> | undefined;
     const onMessage = (message: Message<A>) => void (reply = message);
-    const late = new AbortController();
+    const deadline = new AbortController();
     const timer = this.clock.after(deadlineMs, () =>
-      late.abort(new GrpcError(grpcCode.deadlineExceeded, 'context deadline exceeded')),
+      deadline.abort(new GrpcError(grpcCode.deadlineExceeded, 'context deadline exceeded')),
     );
     try {
-      await callOver(this.#connected(), { method, request, onMessage, deadlineMs }, late.signal);
+      await callOver(this.#connected(), { method, request, onMessage, deadlineMs }, deadline.signal);
     } finally {
       timer.cancel();
     }

@@ -27,11 +27,11 @@ export class GrpcServer {
 
   /** Registers a server-streaming method. The stream closes when `handle` resolves. */
   stream<Q extends Fields, A extends Fields>(
-    { path, request: asked, reply }: Method<Q, A>,
+    { path, request: requestType, reply }: Method<Q, A>,
     handle: (request: Message<Q>, send: (message: Message<A>) => void) => Promise<void>,
   ): this {
     this.#answers.set(path, (request, stream) =>
-      handle(decode(asked, request), (message) => void stream.write(framed(encode(reply, message)))),
+      handle(decode(requestType, request), (message) => void stream.write(framed(encode(reply, message)))),
     );
     return this;
   }
@@ -54,10 +54,10 @@ export class GrpcServer {
   async #serve(stream: ServerHttp2Stream, path: string): Promise<void> {
     stream.on('error', () => {}); // The client has disconnected.
     const frames = new Frames();
-    let [code, words] = [0, ''];
+    let [code, message] = [0, ''];
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
     stream.on('wantTrailers', () =>
-      stream.sendTrailers({ 'grpc-status': String(code), 'grpc-message': encodeURIComponent(words) }),
+      stream.sendTrailers({ 'grpc-status': String(code), 'grpc-message': encodeURIComponent(message) }),
     );
     try {
       const answer = this.#answers.get(path);
@@ -67,7 +67,7 @@ export class GrpcServer {
       await answer(messages[0] ?? Buffer.alloc(0), stream);
     } catch (error) {
       code = error instanceof GrpcError ? error.code : grpcCode.unknown;
-      words = (error as Error).message.replace(/^rpc error: code = \S+ desc = /, '');
+      message = (error as Error).message.replace(/^rpc error: code = \S+ desc = /, '');
     }
     stream.end();
   }

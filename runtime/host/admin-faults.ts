@@ -33,8 +33,8 @@ export class AdminFaults {
     if (slash < 1 || !this.host.shards.token(kind, slotOf(kind, name))) return this.#done(false, address);
     if (this.host.actors.types.includes(kind))
       return this.#done(this.host.actors.crash(kind, name, new InjectedFaultError()), address, 'killed');
-    const isThere = await this.host.resources.crash(kind, slotOf(kind, name), name, new InjectedFaultError());
-    return this.#done(isThere, address, 'killed, and its state reloaded');
+    const isPresent = await this.host.resources.crash(kind, slotOf(kind, name), name, new InjectedFaultError());
+    return this.#done(isPresent, address, 'killed, and its state reloaded');
   }
 
   /** Drops a shard as if a reply from the store had been lost. It serves no requests until it is claimed again. */

@@ -26,8 +26,8 @@ export class AdminReports {
   types(): TypeReport[] {
     const { actors, controllers } = this.host;
     let remaining = listedActorsMax;
-    const limited = (living: readonly RunningActorReport[]) => {
-      const shown = [...living].sort((a, b) => b.waiting - a.waiting).slice(0, remaining);
+    const limited = (live: readonly RunningActorReport[]) => {
+      const shown = [...live].sort((a, b) => b.waiting - a.waiting).slice(0, remaining);
       remaining -= shown.length;
       return shown;
     };
@@ -124,8 +124,8 @@ export class AdminReports {
   }
 
   #interleaving(address: string, type: string, slot: number, token: OwnerToken): OwnedActorReport {
-    const living = this.#activeActors(type, slot).find((one) => one.address === address);
-    return { kind: 'interleaving', ...this.#owned(address, type, slot, token), ...actorStatusFields(living) };
+    const live = this.#activeActors(type, slot).find((one) => one.address === address);
+    return { kind: 'interleaving', ...this.#owned(address, type, slot, token), ...actorStatusFields(live) };
   }
 
   #resource(address: string, type: string, slot: number, token: OwnerToken, key: string): OwnedActorReport {
@@ -161,23 +161,23 @@ export class AdminReports {
 type ShardStats = Pick<ShardReport, 'actors' | 'waiting' | 'restarts' | 'living'>;
 
 function summarizeShard(
-  living: readonly RunningActorReport[],
-  limited: (living: readonly RunningActorReport[]) => RunningActorReport[],
+  live: readonly RunningActorReport[],
+  limited: (live: readonly RunningActorReport[]) => RunningActorReport[],
 ): ShardStats {
-  const sum = (of: (one: RunningActorReport) => number) => living.reduce((total, one) => total + of(one), 0);
+  const sum = (of: (one: RunningActorReport) => number) => live.reduce((total, one) => total + of(one), 0);
   return {
-    actors: living.length,
+    actors: live.length,
     waiting: sum(({ waiting }) => waiting),
     restarts: sum(({ restarts }) => restarts),
-    living: limited(living),
+    living: limited(live),
   };
 }
 
 const tokenFields = ({ storeGeneration, epoch }: OwnerToken) => ({ storeGeneration, epoch });
 
-const actorStatusFields = (living: RunningActorReport | undefined) => ({
-  isLiving: living !== undefined,
-  waiting: living?.waiting ?? 0,
-  restarts: living?.restarts ?? 0,
-  lastError: living?.lastError,
+const actorStatusFields = (live: RunningActorReport | undefined) => ({
+  isLiving: live !== undefined,
+  waiting: live?.waiting ?? 0,
+  restarts: live?.restarts ?? 0,
+  lastError: live?.lastError,
 });

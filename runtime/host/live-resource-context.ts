@@ -75,8 +75,8 @@ export class LiveResourceContext implements ResourceContext {
     const { current, key, dependencies, shard, ask } = this;
     const { slot, token, states } = shard;
     if (!shard.isOwned) throw new MovedError(ask.address);
-    const why = write.kind === 'check' ? undefined : dependencies.store.writeBlocker?.(states.type);
-    if (why !== undefined) throw new InternalError(why);
+    const reason = write.kind === 'check' ? undefined : dependencies.store.writeBlocker?.(states.type);
+    if (reason !== undefined) throw new InternalError(reason);
     const { outcome, entry } = await dependencies.commits.commit(
       states,
       {

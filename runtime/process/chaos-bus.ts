@@ -28,12 +28,12 @@ export class ChaosBus extends ForwardingBus {
   }
 
   override ask(subject: string, ask: Ask, options: AskOptions = {}): Promise<unknown> {
-    const [there, back] = [this.faults.fate(subject), this.faults.fate(subject)];
+    const [outbound, back] = [this.faults.fate(subject), this.faults.fate(subject)];
     const endMs = this.clock.monotonic() + Math.min(options.waitMs ?? ask.budgetMs, ask.budgetMs);
-    if (there.isLost) return this.#timeout(ask, endMs);
-    const sent = this.#later(there.delayMs, () => this.#sent(subject, ask, options, there.delayMs));
+    if (outbound.isLost) return this.#timeout(ask, endMs);
+    const sent = this.#later(outbound.delayMs, () => this.#sent(subject, ask, options, outbound.delayMs));
     // A duplicate without an ID could not be deduplicated and would be executed twice.
-    if (there.isDoubled && ask.id) this.#sent(subject, ask, options, 0).catch(() => {});
+    if (outbound.isDoubled && ask.id) this.#sent(subject, ask, options, 0).catch(() => {});
     if (back.isLost) {
       sent.catch(() => {});
       return this.#timeout(ask, endMs);
@@ -50,10 +50,10 @@ export class ChaosBus extends ForwardingBus {
 
   override subscribe(subject: string, handler: EventHandler): Subscription {
     let isOver = false;
-    const tell: EventHandler = (message, at) => {
+    const deliver: EventHandler = (message, at) => {
       if (!isOver) handler(message, at);
     };
-    const subscription = this.bus.subscribe(subject, (message, at) => this.#received(tell, message, at));
+    const subscription = this.bus.subscribe(subject, (message, at) => this.#received(deliver, message, at));
     return {
       end: () => {
         isOver = true;
@@ -76,12 +76,12 @@ export class ChaosBus extends ForwardingBus {
     return this.bus.ask(subject, lessBudget(ask, lateMs), waitMs === undefined ? {} : { waitMs });
   }
 
-  #received(tell: EventHandler, message: unknown, at: string): void {
+  #received(deliver: EventHandler, message: unknown, at: string): void {
     const { isLost, isDoubled, delayMs } = this.faults.fate(at);
     if (isLost) return;
-    if (delayMs === 0) tell(message, at);
-    else void this.#later(delayMs, async () => tell(message, at));
-    if (isDoubled) tell(message, at);
+    if (delayMs === 0) deliver(message, at);
+    else void this.#later(delayMs, async () => deliver(message, at));
+    if (isDoubled) deliver(message, at);
   }
 
   async #answerLater(sent: Promise<unknown>, ask: Ask, delayMs: number, endMs: number): Promise<unknown> {

@@ -10,14 +10,14 @@ import { flushDirectorySync } from './sync-directory.js';
  * Creates the directory and its missing ancestors durably. Returns false if it exists already. Throws a one-line error
  * that names the directory that cannot be created.
  */
-export function ensureDirectory(folder: string, mode = 0o777): boolean {
-  if (isDirectory(folder)) return false;
-  const above = path.dirname(folder);
-  if (above !== folder) ensureDirectory(above, mode);
+export function ensureDirectory(directory: string, mode = 0o777): boolean {
+  if (isDirectory(directory)) return false;
+  const above = path.dirname(directory);
+  if (above !== directory) ensureDirectory(above, mode);
   try {
-    mkdirSync(folder, { mode });
+    mkdirSync(directory, { mode });
   } catch (error) {
-    if (isDirectory(folder)) return false; // Another process created it first.
+    if (isDirectory(directory)) return false; // Another process created it first.
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw new Error(`cannot create directories in ${above}`);
     throw error;
   }

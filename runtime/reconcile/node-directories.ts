@@ -18,12 +18,12 @@ export class NodeDirectories {
    * Returns the directory's path. Throws NodeUnavailableError, or StatusError if the node rejects the request. Idempotent, as
    * is `remove`.
    */
-  async make(node: string, folder: VolumeDirectory): Promise<string> {
-    return String(await this.#request(node, 'makeFolder', folder));
+  async make(node: string, directory: VolumeDirectory): Promise<string> {
+    return String(await this.#request(node, 'makeFolder', directory));
   }
 
-  async remove(node: string, folder: VolumeDirectory): Promise<void> {
-    await this.#request(node, 'removeFolder', folder);
+  async remove(node: string, directory: VolumeDirectory): Promise<void> {
+    await this.#request(node, 'removeFolder', directory);
   }
 
   async #request(node: string, method: keyof NodeAskProtocol, message: VolumeDirectory): Promise<unknown> {

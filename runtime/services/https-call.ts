@@ -106,13 +106,13 @@ async function openConnection(to: Destination, { bus, call, late }: CallContext)
 }
 
 /** Rejects when the signal aborts, and closes a connection that is established after that. */
-function connectedBefore(late: AbortSignal, connecting: Promise<Duplex>): Promise<Duplex> {
+function connectedBefore(deadline: AbortSignal, connecting: Promise<Duplex>): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const giveUp = () => reject(late.reason as Error);
-    late.addEventListener('abort', giveUp);
+    const giveUp = () => reject(deadline.reason as Error);
+    deadline.addEventListener('abort', giveUp);
     connecting
-      .finally(() => late.removeEventListener('abort', giveUp))
-      .then((socket) => (late.aborted ? socket.destroy() : resolve(socket)), reject);
+      .finally(() => deadline.removeEventListener('abort', giveUp))
+      .then((socket) => (deadline.aborted ? socket.destroy() : resolve(socket)), reject);
   });
 }
 

@@ -224,10 +224,10 @@ export class HostMembership {
 
   async #pollLeases(): Promise<void> {
     if (this.#isBusy || !this.mayAct()) return; // The next renewal checks the leases.
-    const living = await this.dependencies.leases.listLive().catch(() => undefined);
-    if (this.#isStopped || living === undefined) return;
-    const hasExpired = this.#incarnations.some((incarnation) => !living.includes(incarnation));
-    this.#recordLeases(living);
+    const live = await this.dependencies.leases.listLive().catch(() => undefined);
+    if (this.#isStopped || live === undefined) return;
+    const hasExpired = this.#incarnations.some((incarnation) => !live.includes(incarnation));
+    this.#recordLeases(live);
     if (hasExpired) for (const listener of this.#onRound) listener();
     this.#schedulePoll();
   }

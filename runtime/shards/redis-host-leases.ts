@@ -16,7 +16,7 @@ export interface RedisHostLeasesOptions extends Omit<LinkOptions, 'scripts' | 'n
 /** A renewal is useless if its reply takes longer than the lease TTL. */
 const ANSWER_MAX_MS = 2_000;
 /** The minimum time for which a used incarnation is remembered. */
-const REMEMBERED_MS = 600_000;
+const CACHE_TTL_MS = 600_000;
 
 /**
  * KEYS[1]: the cluster's tag. ARGV: incarnation, TTL, how long used incarnations are remembered (ms). Returns 0 if the
@@ -86,7 +86,7 @@ export class RedisHostLeases implements HostLeases {
   }
 
   async acquire(incarnation: string, ttlMs: number): Promise<void> {
-    const [acquired] = await this.link.run(ACQUIRE, clusterTag(this.cluster), [incarnation, ttlMs, REMEMBERED_MS]);
+    const [acquired] = await this.link.run(ACQUIRE, clusterTag(this.cluster), [incarnation, ttlMs, CACHE_TTL_MS]);
     if (acquired !== 1) throw new Error(`incarnation ${incarnation} has already been used`);
     this.#leaseMaxMs = Math.max(this.#leaseMaxMs, 2 * ttlMs);
   }
@@ -100,9 +100,9 @@ export class RedisHostLeases implements HostLeases {
   }
 
   async listLive(): Promise<readonly string[]> {
-    const living = await this.#listHostsWithKey(':lease:');
-    this.#capLeases(living);
-    return living;
+    const live = await this.#listHostsWithKey(':lease:');
+    this.#capLeases(live);
+    return live;
   }
 
   /**

@@ -142,10 +142,10 @@ export class ShardClaims {
 
   /** Retries a failed round soon, or immediately if it only lacked a generation bump. */
   #handleFailure(error: Error): void {
-    const isRaiseMissing = error instanceof GenerationBumpNeededError && !this.#isBumpDue;
+    const isBumpMissing = error instanceof GenerationBumpNeededError && !this.#isBumpDue;
     this.#isBumpDue ||= error instanceof GenerationBumpNeededError;
-    this.#isDue = isRaiseMissing && this.#mayBump();
-    if (isRaiseMissing) return;
+    this.#isDue = isBumpMissing && this.#mayBump();
+    if (isBumpMissing) return;
     this.dependencies.logger.warn({ error: error.message }, 'failed to claim shards; retrying');
     this.#startGracePeriod();
     this.#retryTimer?.cancel();

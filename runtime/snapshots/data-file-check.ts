@@ -180,9 +180,9 @@ class DataFile {
     );
   }
 
-  #damagedError(why: string): StoreUnusableError {
+  #damagedError(reason: string): StoreUnusableError {
     return new StoreUnusableError(
-      `${this.path} is damaged (${why}): restore a backup, or choose another directory with --data`,
+      `${this.path} is damaged (${reason}): restore a backup, or choose another directory with --data`,
     );
   }
 }

@@ -14,8 +14,8 @@ export interface DirectoryLock {
 const SQLITE_BUSY = 5;
 
 /** Throws StoreUnusableError naming the process that has the folder. */
-export async function lockDirectory(folder: string): Promise<DirectoryLock> {
-  const path = join(folder, 'lock');
+export async function lockDirectory(directory: string): Promise<DirectoryLock> {
+  const path = join(directory, 'lock');
   let lock: DirectoryLock | 'taken';
   try {
     lock = await lockBySqlite(path);
@@ -24,7 +24,7 @@ export async function lockDirectory(folder: string): Promise<DirectoryLock> {
   }
   if (lock === 'taken')
     throw new StoreUnusableError(
-      `${folder} is in use by another process${holder(path)}: stop it first, or choose another directory with --data`,
+      `${directory} is in use by another process${holder(path)}: stop it first, or choose another directory with --data`,
     );
   writeFileSync(`${path}.pid`, `${process.pid}\n`);
   return lock;

@@ -62,15 +62,15 @@ const CLEAN = Buffer.from('clean');
 
 /** Throws StoreUnusableError; what it refuses is left byte for byte. */
 export async function openFile(options: OpenOptions & { limits: StoreLimits }): Promise<OpenedFile> {
-  const folder = prepareDirectory(options.directory);
-  assertDiskSpace(folder, options.limits.freeDiskForStartMin);
-  const lock = await lockDirectory(folder);
+  const directory = prepareDirectory(options.directory);
+  assertDiskSpace(directory, options.limits.freeDiskForStartMin);
+  const lock = await lockDirectory(directory);
   try {
-    const path = join(folder, DATA_FILE);
+    const path = join(directory, DATA_FILE);
     if (existsSync(path)) assertSupportedFormat(path, checkDataFile(path));
-    else await create(folder);
-    flushAncestorsSync(folder);
-    return { path, ...(await begin(openDatabase(folder, options.noFlushWait), options, lock)) };
+    else await create(directory);
+    flushAncestorsSync(directory);
+    return { path, ...(await begin(openDatabase(directory, options.noFlushWait), options, lock)) };
   } catch (error) {
     lock.release();
     throw error;
@@ -83,18 +83,18 @@ function prepareDirectory(directory: string): string {
   } catch (error) {
     throw new StoreUnusableError(`cannot use ${directory} as the data directory: ${(error as Error).message}`);
   }
-  const folder = realpathSync(directory);
-  assertSafeFileSystem(folder);
-  return folder;
+  const dir = realpathSync(directory);
+  assertSafeFileSystem(dir);
+  return dir;
 }
 
 const megabytes = (bytes: number): number => Math.round(bytes / 1_000_000);
 
-function assertDiskSpace(folder: string, freeMin: number): void {
-  const { bavail, bsize } = statfsSync(folder);
+function assertDiskSpace(directory: string, freeMin: number): void {
+  const { bavail, bsize } = statfsSync(directory);
   if (bavail * bsize >= freeMin) return;
   throw new StoreUnusableError(
-    `the disk of ${folder} has ${megabytes(bavail * bsize)} MB free, but starting requires ${megabytes(freeMin)} MB: free some space, or choose another directory with --data`,
+    `the disk of ${directory} has ${megabytes(bavail * bsize)} MB free, but starting requires ${megabytes(freeMin)} MB: free some space, or choose another directory with --data`,
   );
 }
 
@@ -113,21 +113,21 @@ function assertSupportedFormat(path: string, value: Buffer): void {
 }
 
 /** Makes the file elsewhere and moves it in whole, so that a crash on the way leaves none that looks damaged. */
-async function create(folder: string): Promise<void> {
-  const making = join(folder, '.making');
-  rmSync(making, { recursive: true, force: true });
-  mkdirSync(making);
-  const db = openDatabase(making);
+async function create(directory: string): Promise<void> {
+  const temporary = join(directory, '.making');
+  rmSync(temporary, { recursive: true, force: true });
+  mkdirSync(temporary);
+  const db = openDatabase(temporary);
   await writeFlushed(db, () => void db.put(FORMAT_KEY, Buffer.from(`troupe ${FORMAT}`)));
   await db.close();
-  renameSync(join(making, DATA_FILE), join(folder, DATA_FILE));
-  rmSync(making, { recursive: true, force: true });
+  renameSync(join(temporary, DATA_FILE), join(directory, DATA_FILE));
+  rmSync(temporary, { recursive: true, force: true });
 }
 
-function openDatabase(folder: string, noSync = false): Database {
+function openDatabase(directory: string, noSync = false): Database {
   // `safeRestore` is missing from the types of lmdb.
   const options: RootDatabaseOptionsWithPath & { safeRestore: boolean } = {
-    path: folder,
+    path: directory,
     noSubdir: false,
     encoding: 'binary',
     keyEncoding: 'binary',
@@ -157,27 +157,27 @@ async function begin(
   lock: DirectoryLock,
 ): Promise<Omit<OpenedFile, 'path'>> {
   const { incarnation } = options;
-  const lives = [...db.getRange(INCARNATIONS)];
+  const incarnations = [...db.getRange(INCARNATIONS)];
   const types = readTypes(db, options.limits);
   const key = incarnationKey(incarnation);
   const raised = [readSeenGeneration(options.generationFile), options.clock.now()] as const;
   await writeFlushed(db, () => {
-    for (const life of lives) void db.remove(life.key);
+    for (const life of incarnations) void db.remove(life.key);
     void db.put(key, Buffer.from('open'));
-    if (lives.length > 0) bumpAllGenerations(db, types, raised);
+    if (incarnations.length > 0) bumpAllGenerations(db, types, raised);
   });
-  const late = new TypeLedger(options.limits); // As a type that is new in this life begins.
-  if (lives.length > 0) late.raise(...raised);
-  writeSeenGeneration(options.generationFile, Math.max(...[late, ...ledgersOf(types)].map(generationOf)));
+  const unknownLedger = new TypeLedger(options.limits); // As a type that is new in this life begins.
+  if (incarnations.length > 0) unknownLedger.raise(...raised);
+  writeSeenGeneration(options.generationFile, Math.max(...[unknownLedger, ...ledgersOf(types)].map(generationOf)));
   db.resetReadTxn();
   return {
     db,
     lifeKey: key,
     incarnation,
     types,
-    isFirstLife: lives.length === 0,
+    isFirstLife: incarnations.length === 0,
     raised,
-    clean: lives.every(({ value }) => CLEAN.equals(value)),
+    clean: incarnations.every(({ value }) => CLEAN.equals(value)),
     async close() {
       await writeFlushed(db, () => void db.put(key, CLEAN));
       await db.close();

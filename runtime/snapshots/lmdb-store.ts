@@ -400,17 +400,17 @@ export class LmdbStore implements SnapshotStore {
 
   /** Concurrent calls for the same name share the result of the first. */
   keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
-    let kept = this.#pendingRecords.get(name);
-    if (!kept) {
-      kept = this.#putIfAbsent(name, bytes).finally(() => this.#pendingRecords.delete(name));
-      this.#pendingRecords.set(name, kept);
+    let pending = this.#pendingRecords.get(name);
+    if (!pending) {
+      pending = this.#putIfAbsent(name, bytes).finally(() => this.#pendingRecords.delete(name));
+      this.#pendingRecords.set(name, pending);
     }
-    return kept;
+    return pending;
   }
 
   async #putIfAbsent(name: string, bytes: Uint8Array): Promise<Uint8Array> {
-    const kept = await this.getRecord(name);
-    if (kept) return kept;
+    const stored = await this.getRecord(name);
+    if (stored) return stored;
     await this.putRecord(name, bytes);
     return bytes;
   }

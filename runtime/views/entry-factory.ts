@@ -173,8 +173,8 @@ export class EntryFactory {
       const object = parseCanonical(bytes);
       return { metadata: object.metadata, fields: fieldsOf(this.definition, object) };
     } catch (error) {
-      const why = (error as Error).message;
-      throw new StoreUnusableError(`the stored object ${this.definition.type}/${key} is damaged: ${why}`);
+      const reason = (error as Error).message;
+      throw new StoreUnusableError(`the stored object ${this.definition.type}/${key} is damaged: ${reason}`);
     }
   }
 }

@@ -84,8 +84,8 @@ function extractConvertedObjects(
 
 /** Validates a converted object and restores the original's metadata, except for labels and annotations. */
 function validateConverted(original: KubeObject, object: KubeObject, apiVersion: string, about: string, index: number) {
-  const refuse = (why: string) =>
-    conversionError(`conversion webhook for ${about} returned invalid converted object at index ${index}: ${why}`);
+  const refuse = (reason: string) =>
+    conversionError(`conversion webhook for ${about} returned invalid converted object at index ${index}: ${reason}`);
   if (object?.apiVersion !== apiVersion)
     throw refuse(`invalid groupVersion (expected ${apiVersion}, received ${object?.apiVersion})`);
   if (object.kind !== original.kind) throw refuse(`invalid kind (expected ${original.kind}, received ${object.kind})`);

@@ -36,8 +36,8 @@ export async function webhookTarget(
   if (url) return { ...urlTarget(url, timeout), caPem, timeoutMs };
   if (!service) throw new Error('webhook configuration must have either service or URL');
   const { namespace, name, path = '/', port = 443 } = service;
-  const place = `https://${name}.${namespace}.svc:${port}${path.startsWith('/') ? path : `/${path}`}`;
-  const called = `${place}?${timeout}`;
+  const location = `https://${name}.${namespace}.svc:${port}${path.startsWith('/') ? path : `/${path}`}`;
+  const called = `${location}?${timeout}`;
   const [to, ...others] = await resolveEndpoints({ namespace, name, port }, caches, random).catch((error: Error) => {
     throw new Error(`Post "${called}": ${error.message}`);
   });

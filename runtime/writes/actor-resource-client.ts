@@ -65,19 +65,24 @@ export class ActorResourceClient extends ResourceClient {
     return new ActorResourceClient(this.parts, originator, seen);
   }
 
-  by(way: (asks: Asks) => Asks, version?: ClientDependencies['version']): ActorResourceClient {
+  by(decorate: (asks: Asks) => Asks, version?: ClientDependencies['version']): ActorResourceClient {
     const { directory } = this.parts;
-    return new ActorResourceClient({ ...this.parts, directory: way(directory), version }, this.originator, this.seen);
+    return new ActorResourceClient(
+      { ...this.parts, directory: decorate(directory), version },
+      this.originator,
+      this.seen,
+    );
   }
 
   async create(type: string, draft: Draft, options: AskOptions & Omit<Create, 'object'> = {}): Promise<Written> {
     const { guards, random } = this.parts;
     const definition = this.#kind(type);
-    const lookers = this.#pluginsFor(definition, 'CREATE', '');
+    const matchingPlugins = this.#pluginsFor(definition, 'CREATE', '');
     // The actor modifies the object in place. A user's object is freshly decoded, but a controller's may share
     // templates with stored objects.
     const object = (this.originator.class === 'system' ? cloneJson(draft) : draft) as KubeObject;
-    const isCompleted = lookers !== undefined && lookers.change.length + lookers.complete.length > 0;
+    const isCompleted =
+      matchingPlugins !== undefined && matchingPlugins.change.length + matchingPlugins.complete.length > 0;
     const ownFields = isCompleted ? ownFieldsOf(object, definition, options.ownFields) : options.ownFields;
     // A user may submit a copy with another object's UID. Internal components rely on the UID that they set.
     if (this.originator.class === 'user' || !object.metadata.uid) object.metadata.uid = random.uuid();
@@ -95,8 +100,8 @@ export class ActorResourceClient extends ResourceClient {
       isApplied: options.isApplied,
       isBrief: options.isBrief,
     };
-    return lookers
-      ? this.#createAdmitted(definition, lookers, message, options)
+    return matchingPlugins
+      ? this.#createAdmitted(definition, matchingPlugins, message, options)
       : this.#createNamed(type, message, options);
   }
 
@@ -108,16 +113,19 @@ export class ActorResourceClient extends ResourceClient {
 
   #createAdmitted(
     definition: KindDefinition,
-    lookers: MatchingPlugins,
+    matchingPlugins: MatchingPlugins,
     sent: Create,
     options: AskOptions,
   ): Written | Promise<Written> {
     const write = this.#factsOf(definition, keyOfObject(sent.object), 'CREATE', '', sent);
-    const managers = lookers.hasForeign && lookers.change.length > 0 ? this.#managersOf(definition, sent) : undefined;
+    const managers =
+      matchingPlugins.hasForeign && matchingPlugins.change.length > 0 ? this.#managersOf(definition, sent) : undefined;
     const shown = managers === undefined ? sent.object : withManagers(sent.object, managers);
-    return andThen(runMutatingStage(lookers, { ...write, object: shown }), (object = shown) => {
+    return andThen(runMutatingStage(matchingPlugins, { ...write, object: shown }), (object = shown) => {
       const message = managers === undefined ? sent : { ...sent, managers: managersAfterAdmission(object, managers) };
-      const left = hasOnlyMutatingPlugins(lookers) ? lookers : dropSkippablePlugins(lookers, { ...write, object });
+      const left = hasOnlyMutatingPlugins(matchingPlugins)
+        ? matchingPlugins
+        : dropSkippablePlugins(matchingPlugins, { ...write, object });
       if (hasOnlyMutatingPlugins(left)) return this.#createNamed(definition.type, withObject(message, object), options);
       const pipeline = this.#pipeline(options);
       return withName(object, this.parts.random, (named) =>
@@ -186,10 +194,10 @@ export class ActorResourceClient extends ResourceClient {
     options: AskOptions,
   ): Promise<Written> {
     const { target } = change.message;
-    const lookers = this.#pluginsFor(definition, 'UPDATE', target);
-    if (!lookers) return this.#asks.write(definition.type, key, change.method, change.message, options);
+    const matchingPlugins = this.#pluginsFor(definition, 'UPDATE', target);
+    if (!matchingPlugins) return this.#asks.write(definition.type, key, change.method, change.message, options);
     const write = this.#factsOf(definition, key, 'UPDATE', target, change.message);
-    return this.#pipeline(options).update(write, lookers, change);
+    return this.#pipeline(options).update(write, matchingPlugins, change);
   }
 
   /**
@@ -200,23 +208,28 @@ export class ActorResourceClient extends ResourceClient {
   async #apply(definition: KindDefinition, key: ObjectKey, message: Patch, options: AskOptions): Promise<Written> {
     const cache = this.#cacheOf(definition.type) ?? (await this.parts.caches.of(definition.type));
     if (!cache.get(key)) await cache.fresh();
-    let isThere = cache.get(key) !== undefined;
+    let isPresent = cache.get(key) !== undefined;
     for (let tries = 1; ; tries++) {
       try {
-        if (isThere) return await this.#change(definition, key, { method: 'patch', message }, options);
+        if (isPresent) return await this.#change(definition, key, { method: 'patch', message }, options);
         if (options.whyNoCreation) throw options.whyNoCreation;
         const { object, ...write } = buildCreateFromApply(message, definition);
         return await this.create(definition.type, object, { budgetMs: options.budgetMs, ...write });
       } catch (error) {
-        const isOther = isThere ? isObjectNotFound(error, definition, key) : error instanceof AlreadyExistsError;
+        const isOther = isPresent ? isObjectNotFound(error, definition, key) : error instanceof AlreadyExistsError;
         if (!isOther || tries >= limits.conflictTriesMax) throw error;
-        isThere = !isThere;
+        isPresent = !isPresent;
       }
     }
   }
 
-  delete(type: string, key: ObjectKey, wish: Partial<Delete> = {}, options: AskOptions = {}): Promise<Written> {
-    return this.#remove(type, key, { method: 'delete', message: { preconditions: {}, ...wish } }, options);
+  delete(
+    type: string,
+    key: ObjectKey,
+    deleteOptions: Partial<Delete> = {},
+    options: AskOptions = {},
+  ): Promise<Written> {
+    return this.#remove(type, key, { method: 'delete', message: { preconditions: {}, ...deleteOptions } }, options);
   }
 
   evict(key: ObjectKey, message: Evict, options: AskOptions = {}): Promise<Written> {
@@ -225,30 +238,30 @@ export class ActorResourceClient extends ResourceClient {
 
   #remove(type: string, key: ObjectKey, removal: Removal, options: AskOptions): Promise<Written> {
     const definition = this.#kind(type);
-    const lookers = options.isExpiry ? undefined : this.#pluginsFor(definition, 'DELETE', '');
-    if (!lookers) return this.#asks.write(type, key, removal.method, removal.message, options);
+    const matchingPlugins = options.isExpiry ? undefined : this.#pluginsFor(definition, 'DELETE', '');
+    if (!matchingPlugins) return this.#asks.write(type, key, removal.method, removal.message, options);
     const write = this.#factsOf(definition, key, 'DELETE', '', removal.message);
-    return this.#pipeline(options).remove({ ...write, isUnnamed: options.isUnnamed }, lookers, removal);
+    return this.#pipeline(options).remove({ ...write, isUnnamed: options.isUnnamed }, matchingPlugins, removal);
   }
 
   async evictWithinBudgets(key: ObjectKey, message: Evict, eviction = evictionOf(key, message)): Promise<Written> {
     const definition = this.#kind('pods');
     const write = this.#factsOf(definition, key, 'CREATE', 'eviction', message);
-    const lookers = this.#pluginsFor(definition, 'CREATE', 'eviction');
+    const matchingPlugins = this.#pluginsFor(definition, 'CREATE', 'eviction');
     const send = (next: Evict) => this.#asks.write('pods', key, 'evict', next, {});
-    if (!lookers) return send(message);
-    const object = await this.#admitted(write, lookers, eviction);
+    if (!matchingPlugins) return send(message);
+    const object = await this.#admitted(write, matchingPlugins, eviction);
     const readPod = () => this.#asks.readSeen('pods', key);
-    return evictPod({ ...write, object }, lookers, message, { cluster: this.as(CLUSTER), readPod, send });
+    return evictPod({ ...write, object }, matchingPlugins, message, { cluster: this.as(CLUSTER), readPod, send });
   }
 
   async bind(key: ObjectKey, message: Bind, options: AskOptions = {}): Promise<Written> {
     const definition = this.#kind('pods');
-    const lookers = message.isAdmitted ? undefined : this.#pluginsFor(definition, 'CREATE', 'binding');
+    const matchingPlugins = message.isAdmitted ? undefined : this.#pluginsFor(definition, 'CREATE', 'binding');
     const write = { ...message, isBrief: true };
-    if (!lookers) return this.#asks.write('pods', key, 'bind', write, options);
+    if (!matchingPlugins) return this.#asks.write('pods', key, 'bind', write, options);
     const facts = this.#factsOf(definition, key, 'CREATE', 'binding');
-    const binding = await this.#admitted(facts, lookers, bindingOf(key, message));
+    const binding = await this.#admitted(facts, matchingPlugins, bindingOf(key, message));
     return this.#asks.write('pods', key, 'bind', { ...write, ...bindingMetadata(binding) }, options);
   }
 
@@ -257,15 +270,15 @@ export class ActorResourceClient extends ResourceClient {
   }
 
   async admit({ definition, key, operation, subresource, object, dryRun }: UnstoredWrite): Promise<KubeObject> {
-    const lookers = this.#pluginsFor(definition, operation, subresource);
-    if (!lookers) return object;
-    return this.#admitted(this.#factsOf(definition, key, operation, subresource, { dryRun }), lookers, object);
+    const matchingPlugins = this.#pluginsFor(definition, operation, subresource);
+    if (!matchingPlugins) return object;
+    return this.#admitted(this.#factsOf(definition, key, operation, subresource, { dryRun }), matchingPlugins, object);
   }
 
   /** Runs the mutating and validating stages for an object that is not stored itself. */
-  async #admitted(write: WriteAttributes, lookers: MatchingPlugins, sent: KubeObject): Promise<KubeObject> {
-    const object = (await runMutatingStage(lookers, { ...write, object: sent })) ?? sent;
-    await runValidatingStage(lookers, { ...write, object });
+  async #admitted(write: WriteAttributes, matchingPlugins: MatchingPlugins, sent: KubeObject): Promise<KubeObject> {
+    const object = (await runMutatingStage(matchingPlugins, { ...write, object: sent })) ?? sent;
+    await runValidatingStage(matchingPlugins, { ...write, object });
     return object;
   }
 

@@ -29,15 +29,15 @@ export class Admission {
     private readonly plugIns: readonly AdmissionPlugin[],
     private readonly included: readonly AdmissionPlugin[] = [],
   ) {
-    this.#originatorSpecific = plugIns.filter((plugIn) => plugIn.isFor !== undefined);
-    for (const plugIn of plugIns) plugIn.onChange?.(() => (this.#matching = new WeakMap()));
+    this.#originatorSpecific = plugIns.filter((plugin) => plugin.isFor !== undefined);
+    for (const plugin of plugIns) plugin.onChange?.(() => (this.#matching = new WeakMap()));
   }
 
   /**
    * Returns the variant that includes the plugins specific to this originator. Usually there are none, so it is `this`.
    */
   of(originator: Originator): Admission {
-    const isIncluded = (plugIn: AdmissionPlugin) => plugIn.isFor!(originator);
+    const isIncluded = (plugin: AdmissionPlugin) => plugin.isFor!(originator);
     if (!this.#originatorSpecific.some(isIncluded)) return this;
     const included = this.#originatorSpecific.filter(isIncluded);
     const names = included.map(({ name }) => name).join();
@@ -57,15 +57,15 @@ export class Admission {
 
   #find(definition: KindDefinition, operation: Operation, subresource: string): MatchingPlugins | undefined {
     const looking = this.plugIns.filter(
-      (plugIn) =>
-        (!plugIn.isFor || this.included.includes(plugIn)) && plugIn.looksAt({ definition, operation, subresource }),
+      (plugin) =>
+        (!plugin.isFor || this.included.includes(plugin)) && plugin.looksAt({ definition, operation, subresource }),
     );
     if (looking.length === 0) return undefined;
     return {
-      change: looking.filter((plugIn) => plugIn.change !== undefined),
-      complete: looking.filter((plugIn) => plugIn.complete !== undefined),
-      check: looking.filter((plugIn) => plugIn.check !== undefined),
-      reserve: looking.filter((plugIn) => plugIn.reserve !== undefined),
+      change: looking.filter((plugin) => plugin.change !== undefined),
+      complete: looking.filter((plugin) => plugin.complete !== undefined),
+      check: looking.filter((plugin) => plugin.check !== undefined),
+      reserve: looking.filter((plugin) => plugin.reserve !== undefined),
       hasForeign: looking.some(({ isForeign }) => isForeign),
     };
   }
@@ -76,9 +76,13 @@ export const hasOnlyMutatingPlugins = ({ complete, check, reserve }: MatchingPlu
   complete.length + check.length + reserve.length === 0;
 
 /** Drops the `check` and `reserve` plugins that have nothing to do for this object. */
-export function dropSkippablePlugins(lookers: MatchingPlugins, request: AdmissionRequest): MatchingPlugins {
-  const isConcerned = (plugIn: AdmissionPlugin) => !plugIn.letsPass?.(request);
-  return { ...lookers, check: lookers.check.filter(isConcerned), reserve: lookers.reserve.filter(isConcerned) };
+export function dropSkippablePlugins(matchingPlugins: MatchingPlugins, request: AdmissionRequest): MatchingPlugins {
+  const isConcerned = (plugin: AdmissionPlugin) => !plugin.letsPass?.(request);
+  return {
+    ...matchingPlugins,
+    check: matchingPlugins.check.filter(isConcerned),
+    reserve: matchingPlugins.reserve.filter(isConcerned),
+  };
 }
 
 type Answer = KubeObject | undefined;
@@ -98,18 +102,18 @@ export function runMutatingStage({ change }: MatchingPlugins, request: Admission
   return mutateFrom(0, change, { request, round: 1, isAgain: false });
 }
 
-function mutateFrom(first: number, plugIns: readonly AdmissionPlugin[], before: Progress): Answer | Promise<Answer> {
+function mutateFrom(first: number, plugins: readonly AdmissionPlugin[], before: Progress): Answer | Promise<Answer> {
   let progress = before;
-  for (let i = first; i < plugIns.length; i++) {
-    const plugIn = plugIns[i]!;
+  for (let i = first; i < plugins.length; i++) {
+    const plugin = plugins[i]!;
     const soFar = progress;
-    const answer = plugIn.change!(soFar.request, soFar.round);
+    const answer = plugin.change!(soFar.request, soFar.round);
     if (answer instanceof Promise)
-      return answer.then((object) => mutateFrom(i + 1, plugIns, after(soFar, plugIn, object)));
-    progress = after(soFar, plugIn, answer);
+      return answer.then((object) => mutateFrom(i + 1, plugins, after(soFar, plugin, object)));
+    progress = after(soFar, plugin, answer);
   }
   const { request, round, isAgain } = progress;
-  return isAgain && round === 1 ? mutateFrom(0, plugIns, { request, round: 2, isAgain: false }) : request.object;
+  return isAgain && round === 1 ? mutateFrom(0, plugins, { request, round: 2, isAgain: false }) : request.object;
 }
 
 function after(progress: Progress, { isForeign = false }: AdmissionPlugin, object: Answer): Progress {
@@ -120,5 +124,5 @@ function after(progress: Progress, { isForeign = false }: AdmissionPlugin, objec
 
 /** Runs the validating stage. Throws what plugins throw. */
 export async function runValidatingStage({ check }: MatchingPlugins, request: AdmissionRequest): Promise<void> {
-  for (const plugIn of check) await plugIn.check!(request);
+  for (const plugin of check) await plugin.check!(request);
 }

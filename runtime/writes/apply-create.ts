@@ -36,8 +36,8 @@ export function buildCreateFromApply(
 function assertNoUid({ metadata }: KubeObject, definition: KindDefinition): void {
   const { uid, name, namespace } = metadata;
   if (!uid) return;
-  const why = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
-  throw new ConflictError(aboutKey(definition, keyOf(namespace, name)), why);
+  const reason = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
+  throw new ConflictError(aboutKey(definition, keyOf(namespace, name)), reason);
 }
 
 /** Whether the error is a NotFound for this object, and not for something else such as its namespace. */

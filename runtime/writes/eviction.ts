@@ -29,7 +29,7 @@ export async function evictPod(
   for (let tries = 1; ; tries++) {
     const pod = await readPod();
     if (!pod) throw new NotFoundError({ group: '', resource: 'pods', name });
-    const holds: Hold[] = reserve.map((plugIn) => plugIn.reserve!({ ...request, oldObject: pod.object }, cluster));
+    const holds: Hold[] = reserve.map((plugin) => plugin.reserve!({ ...request, oldObject: pod.object }, cluster));
     const restsOnVersion = () => holds.some((hold) => hold.restsOnVersion);
     try {
       return await withHolds(async (taken) => {

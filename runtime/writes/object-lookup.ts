@@ -33,7 +33,7 @@ export class ObjectLookup {
   /** Lists the objects of one namespace, or of all if none is given. */
   all<T extends KubeObject>(type: string, namespace?: string): readonly T[] | Promise<readonly T[]> {
     const cache = this.caches.loaded(type) ?? this.caches.of(type);
-    return andThen(cache, (there) => there.list(namespace).map(({ object }) => object as T));
+    return andThen(cache, (resolved) => resolved.list(namespace).map(({ object }) => object as T));
   }
 
   async #fresh(type: string, key: ObjectKey): Promise<CacheEntry | undefined> {
@@ -48,14 +48,14 @@ export class ObjectLookup {
 /** Resolves as soon as the cache has the object, or after `waitMs`. */
 function waitForEntry(cache: ResourceCache, key: ObjectKey, clock: Clock, waitMs: number): Promise<void> {
   return new Promise((resolve) => {
-    const isThere = () => cache.get(key) !== undefined;
-    if (isThere()) return resolve();
+    const isPresent = () => cache.get(key) !== undefined;
+    if (isPresent()) return resolve();
     const end = () => {
       unsubscribe();
       timer.cancel();
       resolve();
     };
     const timer = clock.after(waitMs, end);
-    const unsubscribe = cache.subscribe(() => isThere() && end());
+    const unsubscribe = cache.subscribe(() => isPresent() && end());
   });
 }

@@ -62,11 +62,11 @@ export abstract class ResourceClient {
   abstract as(originator: Originator): ResourceClient;
 
   /**
-   * Returns a client whose transport is wrapped by `way`. With `version`, it reads and writes objects of that type in
+   * Returns a client whose transport is wrapped by `decorate`. With `version`, it reads and writes objects of that type in
    * that version instead of the storage version.
    */
   abstract by(
-    way: (asks: Asks) => Asks,
+    decorate: (asks: Asks) => Asks,
     version?: { readonly definition: KindDefinition; readonly cache: ResourceCache },
   ): ResourceClient;
 

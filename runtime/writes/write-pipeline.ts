@@ -54,30 +54,31 @@ export class WritePipeline {
   constructor(private readonly parts: PipelineDependencies) {}
 
   /** The object must be named and must have passed the mutating stage. */
-  create(write: WriteAttributes, lookers: MatchingPlugins, message: Create): Promise<Written> {
-    return this.#finish(write, lookers, { method: 'create', message }, undefined);
+  create(write: WriteAttributes, matchingPlugins: MatchingPlugins, message: Create): Promise<Written> {
+    return this.#finish(write, matchingPlugins, { method: 'create', message }, undefined);
   }
 
   update(
     write: WriteAttributes,
-    lookers: MatchingPlugins,
+    matchingPlugins: MatchingPlugins,
     change: Exclude<Change, { method: 'create' }>,
   ): Promise<Written> {
     return this.#seen(write, async (current) => {
-      const next = lookers.change.length > 0 ? await this.#mutate(write, lookers, change, current) : change;
-      return this.#finish(write, lookers, next, current);
+      const next =
+        matchingPlugins.change.length > 0 ? await this.#mutate(write, matchingPlugins, change, current) : change;
+      return this.#finish(write, matchingPlugins, next, current);
     });
   }
 
-  remove(write: WriteAttributes, lookers: MatchingPlugins, removal: Removal): Promise<Written> {
+  remove(write: WriteAttributes, matchingPlugins: MatchingPlugins, removal: Removal): Promise<Written> {
     return this.#seen(write, (current) =>
       withHolds(async (holds) => {
-        const request = { ...write, oldObject: objectForPlugins(write, lookers, current, current) };
+        const request = { ...write, oldObject: objectForPlugins(write, matchingPlugins, current, current) };
         // There is nothing to mutate but, as in Kubernetes, mutating plugins may deny a deletion.
-        await runMutatingStage(lookers, request);
-        await this.#complete(holds, lookers, request);
-        await runValidatingStage(lookers, request);
-        await this.#reserve(holds, lookers, request);
+        await runMutatingStage(matchingPlugins, request);
+        await this.#complete(holds, matchingPlugins, request);
+        await runValidatingStage(matchingPlugins, request);
+        await this.#reserve(holds, matchingPlugins, request);
         return holds.send(() => this.#send(write, removal, current));
       }),
     );
@@ -103,47 +104,47 @@ export class WritePipeline {
   /** The mutating stage of an update. Returns `change` itself, or a replace if a plugin mutated its result. */
   async #mutate(
     write: WriteAttributes,
-    lookers: MatchingPlugins,
+    matchingPlugins: MatchingPlugins,
     change: Change,
     current: ObjectVersion,
   ): Promise<Change> {
     const draft = await previewChange(this.parts.rules, change, { ...write, current }, true);
-    const object = objectForPlugins(write, lookers, draft, current);
-    const admitted = await runMutatingStage(lookers, {
+    const object = objectForPlugins(write, matchingPlugins, draft, current);
+    const admitted = await runMutatingStage(matchingPlugins, {
       ...write,
       object,
-      oldObject: objectForPlugins(write, lookers, current, current),
+      oldObject: objectForPlugins(write, matchingPlugins, current, current),
     });
     if (!admitted || admitted === object || change.method === 'create') return change;
     const { dryRun, target, preconditions, fieldManager } = change.message;
     // Fields that plugins add have no manager, unless the plugins also edit managedFields.
-    const isShown = draft.managers !== undefined && showsManagers(write, lookers);
+    const isShown = draft.managers !== undefined && showsManagers(write, matchingPlugins);
     const managers = isShown ? managersAfterAdmission(admitted, draft.managers) : draft.managers;
     return { method: 'replace', message: { object: admitted, target, preconditions, dryRun, fieldManager, managers } };
   }
 
   #finish(
     write: WriteAttributes,
-    lookers: MatchingPlugins,
+    matchingPlugins: MatchingPlugins,
     change: Change,
     current: ObjectVersion | undefined,
   ): Promise<Written> {
-    if (hasOnlyMutatingPlugins(lookers)) return this.#send(write, change, current);
-    const { check, reserve } = lookers;
+    if (hasOnlyMutatingPlugins(matchingPlugins)) return this.#send(write, change, current);
+    const { check, reserve } = matchingPlugins;
     const whole = wholly(change);
     return withHolds(async (holds) => {
-      const oldObject = current && objectForPlugins(write, lookers, current, current);
+      const oldObject = current && objectForPlugins(write, matchingPlugins, current, current);
       const outcomeOf = async (next: Change): Promise<AdmissionRequest> => {
         const outcome = await previewChange(this.parts.rules, givenAway(next), { ...write, current });
-        return { ...write, object: objectForPlugins(write, lookers, outcome, current), oldObject };
+        return { ...write, object: objectForPlugins(write, matchingPlugins, outcome, current), oldObject };
       };
       let request = await outcomeOf(whole);
-      const settled = await this.#complete(holds, lookers, request);
+      const settled = await this.#complete(holds, matchingPlugins, request);
       const next = settled ? withAllocation(whole, settled) : whole;
       if (check.length + reserve.length > 0) {
         if (settled) request = await outcomeOf(next);
-        await runValidatingStage(lookers, request);
-        await this.#reserve(holds, lookers, request);
+        await runValidatingStage(matchingPlugins, request);
+        await this.#reserve(holds, matchingPlugins, request);
       }
       return holds.send(() => this.#send(write, next, current));
     });
@@ -155,13 +156,13 @@ export class WritePipeline {
     request: AdmissionRequest,
   ): Promise<Allocation | undefined> {
     let settled: Allocation | undefined;
-    for (const plugIn of complete)
-      settled = (await holds.take(plugIn.complete!(request, this.parts.cluster()))) ?? settled;
+    for (const plugin of complete)
+      settled = (await holds.take(plugin.complete!(request, this.parts.cluster()))) ?? settled;
     return settled;
   }
 
   async #reserve(holds: Holds, { reserve }: MatchingPlugins, request: AdmissionRequest): Promise<void> {
-    for (const plugIn of reserve) await holds.take(plugIn.reserve!(request, this.parts.cluster()));
+    for (const plugin of reserve) await holds.take(plugin.reserve!(request, this.parts.cluster()));
   }
 
   async #send(write: WriteAttributes, sent: Change | Removal, current: ObjectVersion | undefined): Promise<Written> {
@@ -183,12 +184,12 @@ const showsManagers = ({ subresource }: WriteAttributes, { hasForeign }: Matchin
  */
 function objectForPlugins(
   write: WriteAttributes,
-  lookers: MatchingPlugins,
+  matchingPlugins: MatchingPlugins,
   { object, managers }: Pick<Outcome, 'object'> & Partial<Outcome>,
   stored: ObjectVersion | undefined,
 ): KubeObject {
   if (write.subresource === 'scale') return scaleOfKind(object, write.definition);
-  if (!showsManagers(write, lookers)) return object;
+  if (!showsManagers(write, matchingPlugins)) return object;
   return withManagers(object, managers ?? (stored ? readManagedFields(stored.bytes) : ''));
 }
 

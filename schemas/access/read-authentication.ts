@@ -99,7 +99,7 @@ function readIssuer(
 
 function readUrl(reader: FieldReader, value: unknown, path: string): string {
   const text = reader.text(value, path);
-  const refuse = (why: string) => reader.reject(invalid(path, text, why));
+  const refuse = (reason: string) => reader.reject(invalid(path, text, reason));
   const url = parseUrl(text);
   if (text === '') reader.reject(required(path));
   else if (typeof url === 'string') refuse(url);
@@ -143,7 +143,7 @@ function readAudiences(reader: FieldReader, issuer: Fields, path: string): reado
     if (audience === '') reader.reject(required(`${at}[${i}]`));
     else if (audiences.indexOf(audience) < i) reader.reject(duplicate(`${at}[${i}]`, audience));
   }
-  const refuse = (why: string) => reader.reject(invalid(child(path, 'audienceMatchPolicy'), policy, why));
+  const refuse = (reason: string) => reader.reject(invalid(child(path, 'audienceMatchPolicy'), policy, reason));
   if (audiences.length > 1 && policy !== 'MatchAny')
     refuse('audienceMatchPolicy must be MatchAny for multiple audiences');
   else if (policy !== '' && policy !== 'MatchAny')

@@ -71,8 +71,8 @@ function readAuthorizer(reader: FieldReader, value: unknown, path: string): Auth
   const name = reader.text(fields['name'], child(path, 'name'));
   if (name === '') reader.reject(required(child(path, 'name')));
   else
-    for (const why of dns1123Subdomain(name))
-      reader.reject(invalid(child(path, 'name'), name, `authorizer name is invalid: ${why}`));
+    for (const reason of dns1123Subdomain(name))
+      reader.reject(invalid(child(path, 'name'), name, `authorizer name is invalid: ${reason}`));
   const at = child(path, 'webhook');
   if (text === 'Webhook') {
     if (fields['webhook']) return readWebhook(reader, reader.fields(fields['webhook'], at, WEBHOOK_FIELDS), at, name);

@@ -94,8 +94,8 @@ function readMapping(reader: FieldReader, value: unknown, path: string, hasPrefi
   if (claim && text) return reader.reject(invalid(path, '', NOT_BOTH));
   if (!claim && !text) return reader.reject(required(path, 'claim or expression is required'));
   if (claim) {
-    const why = 'prefix is required when claim is set. It can be set to an empty string to disable prefixing';
-    if (hasPrefix && typeof fields['prefix'] !== 'string') reader.reject(required(child(path, 'prefix'), why));
+    const reason = 'prefix is required when claim is set. It can be set to an empty string to disable prefixing';
+    if (hasPrefix && typeof fields['prefix'] !== 'string') reader.reject(required(child(path, 'prefix'), reason));
     return { claim, prefix };
   }
   if (fields['prefix'] !== undefined)
@@ -109,7 +109,7 @@ function readExtra(reader: FieldReader, value: unknown, path: string): Mappings[
     const at = `${path}[${i}]`;
     const fields = reader.fields(one, at, ['key', 'valueExpression']);
     const key = reader.text(fields['key'], child(at, 'key'));
-    for (const why of keyProblems(key)) reader.reject(invalid(child(at, 'key'), key, why));
+    for (const reason of keyProblems(key)) reader.reject(invalid(child(at, 'key'), key, reason));
     const text = reader.text(fields['valueExpression'], child(at, 'valueExpression'));
     const expression = readExpression(reader, text, child(at, 'valueExpression'), CLAIMS);
     return expression ? { key, value: expression } : [];
@@ -143,9 +143,9 @@ function checkEmail(
 ): void {
   if (!('expression' in username) || !readsClaim(username.expression, 'email')) return;
   if ([username.expression, ...others].some((one) => readsClaim(one, 'email_verified'))) return;
-  const why =
+  const reason =
     'claims.email_verified must be used in claimMappings.username.expression or claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when claims.email is used in claimMappings.username.expression';
-  reader.reject(invalid(path, username.expression.text, why));
+  reader.reject(invalid(path, username.expression.text, reason));
 }
 
 function readsClaim({ text }: AccessExpression, claim: string): boolean {

@@ -18,11 +18,11 @@ export function checkApplied(
     throw new BadRequestError(`invalid object type: ${typeText(apiVersion, kind)}`);
   if (Array.isArray(fieldIn(applied.metadata, 'managedFields')))
     throw new BadRequestError('metadata.managedFields must be nil');
-  const why = findSchemaViolation(applied, valuesOf(definition));
-  if (why === undefined) return;
+  const problem = findSchemaViolation(applied, valuesOf(definition));
+  if (problem === undefined) return;
   const { metadata } = applied;
   const about = `${textIn(metadata, 'namespace')}/${textIn(metadata, 'name')}; ${typeText(apiVersion, kind)}`;
-  throw new StatusError(500, '', `failed to create typed patch object (${about}): ${why}`);
+  throw new StatusError(500, '', `failed to create typed patch object (${about}): ${problem}`);
 }
 
 /** Describes how the value violates its schema. Returns undefined if it is valid. */

@@ -105,10 +105,10 @@ function readResources(reader: FieldReader, value: unknown, path: string): Audit
   const resourceNames = reader.texts(fields['resourceNames'], child(path, 'resourceNames'));
   // A common mistake is to include the version, as in `apps/v1`.
   if (group !== '' && group !== '*')
-    for (const why of dns1123Subdomain(group)) reader.reject(invalid(child(path, 'group'), group, why));
+    for (const reason of dns1123Subdomain(group)) reader.reject(invalid(child(path, 'group'), group, reason));
   if (resourceNames.length > 0 && resources.length === 0) {
-    const why = 'using resourceNames requires at least one resource';
-    reader.reject(invalid(child(path, 'resourceNames'), resourceNames, why));
+    const reason = 'using resourceNames requires at least one resource';
+    reader.reject(invalid(child(path, 'resourceNames'), resourceNames, reason));
   }
   return { group, resources, resourceNames };
 }
@@ -120,8 +120,8 @@ function checkPaths(reader: FieldReader, rule: AuditRule, path: string): void {
     if (!url.startsWith('/'))
       reader.reject(invalid(`${path}[${i}]`, url, "non-resource URL rules must begin with a '/' character"));
     if (url.slice(0, -1).includes('*')) {
-      const why = "non-resource URL wildcards '*' must be the final character of the rule";
-      reader.reject(invalid(`${path}[${i}]`, url, why));
+      const reason = "non-resource URL wildcards '*' must be the final character of the rule";
+      reader.reject(invalid(`${path}[${i}]`, url, reason));
     }
   }
   if (urls.length > 0 && resources.length + namespaces.length > 0)

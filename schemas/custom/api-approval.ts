@@ -30,6 +30,6 @@ export function approvalErrors(
   const what = `protected groups must have approval annotation "${ANNOTATION}"`;
   if (approval === 'missing') return [required(FIELD, `${what}, ${SEE}`)];
   if (approval !== 'invalid') return [];
-  const why = `${what} with either a URL or a reason starting with "unapproved", ${SEE}`;
-  return [invalid(FIELD, definition.metadata.annotations?.[ANNOTATION], why)];
+  const reason = `${what} with either a URL or a reason starting with "unapproved", ${SEE}`;
+  return [invalid(FIELD, definition.metadata.annotations?.[ANNOTATION], reason)];
 }

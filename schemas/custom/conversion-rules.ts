@@ -24,9 +24,9 @@ export function checkConversion(errors: Errors, { strategy, webhook }: Conversio
     checkReviewVersions(errors, webhook?.conversionReviewVersions ?? [], versions);
     return;
   }
-  const why = 'should not be set when strategy is not set to Webhook';
-  if (webhook?.clientConfig) errors.push(forbidden(config, why));
-  if (webhook?.conversionReviewVersions?.length) errors.push(forbidden(versions, why));
+  const reason = 'should not be set when strategy is not set to Webhook';
+  if (webhook?.clientConfig) errors.push(forbidden(config, reason));
+  if (webhook?.conversionReviewVersions?.length) errors.push(forbidden(versions, reason));
 }
 
 function checkReviewVersions(errors: Errors, versions: readonly string[], path: Path): void {

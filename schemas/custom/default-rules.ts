@@ -55,10 +55,10 @@ function resourceOf(node: SchemaNode): Resource {
 function checkOwnDefault(errors: Errors, value: unknown, schema: JsonSchema, node: SchemaNode, path: Path): void {
   if (prune(value, node).unknown.length > 0) errors.push(invalid(path, value, 'must not have unknown fields'));
   const found: Errors = [];
-  const whyMalformed = resourceProblem(found, value, node, String(path));
-  if (whyMalformed !== undefined) errors.push(invalid(path, value, whyMalformed));
+  const malformedReason = resourceProblem(found, value, node, String(path));
+  if (malformedReason !== undefined) errors.push(invalid(path, value, malformedReason));
   else if (found.length === 0) found.push(...validateValue(value, node, String(path)));
-  const isGood = whyMalformed === undefined && found.length === 0;
+  const isGood = malformedReason === undefined && found.length === 0;
   errors.push(...(isGood && node.has & HAS_RULES ? ruleErrors(value, schema, path) : found));
 }
 

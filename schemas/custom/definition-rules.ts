@@ -72,8 +72,9 @@ function checkSpec(errors: Errors, spec: Spec): void {
 
 function checkCaBundle(errors: Errors, definition: CustomResourceDefinition): void {
   const bundle = caBundleOf(definition);
-  const why = findCaBundleError(bundle);
-  if (why) errors.push(invalid(SPEC.child('conversion').child('webhookClientConfig').child('caBundle'), bundle, why));
+  const problem = findCaBundleError(bundle);
+  if (problem)
+    errors.push(invalid(SPEC.child('conversion').child('webhookClientConfig').child('caBundle'), bundle, problem));
 }
 
 function checkStatus(errors: Errors, { spec, status }: CustomResourceDefinition): void {

@@ -13,8 +13,8 @@ export function finalizerWarnings({ metadata }: KubeObject, previous?: KubeObjec
     const messages = [...qualifiedName(name)];
     if (!name.includes('/') && !STANDARD.includes(name)) {
       const path = name.includes('.') ? ' including a path (/)' : '';
-      const why = 'to avoid accidental conflicts with other finalizer writers';
-      messages.push(`prefer a domain-qualified finalizer name${path} ${why}`);
+      const reason = 'to avoid accidental conflicts with other finalizer writers';
+      messages.push(`prefer a domain-qualified finalizer name${path} ${reason}`);
     }
     return messages.map((message) => `metadata.finalizers: ${quoted}: ${message}`);
   });

@@ -27,8 +27,8 @@ function checkSchema(errors: Errors, schema: RawSchema, context: SchemaContext, 
   const { path } = context;
   checkStandard(errors, schema, context);
   if (schema.uniqueItems) {
-    const why = 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic';
-    errors.push(forbidden(path.child('uniqueItems'), why));
+    const reason = 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic';
+    errors.push(forbidden(path.child('uniqueItems'), reason));
   }
   checkAdditional(errors, schema, context);
   checkProperties(errors, schema, context, isRoot);
@@ -61,8 +61,8 @@ function checkStandard(errors: Errors, schema: RawSchema, { path, isMeta, whyNoD
     errors.push(forbidden(path.child('items'), 'items must be a schema object and not an array'));
   }
   if (isMeta && schema['x-kubernetes-embedded-resource']) {
-    const why = 'must not be used inside of resource meta';
-    errors.push(forbidden(path.child('x-kubernetes-embedded-resource'), why));
+    const reason = 'must not be used inside of resource meta';
+    errors.push(forbidden(path.child('x-kubernetes-embedded-resource'), reason));
   }
 }
 

@@ -22,9 +22,9 @@ export function checkListAndMapTypes(errors: Errors, schema: JsonSchema, path: P
     if (!types.includes(listType)) errors.push(notSupported(path.child(LIST_TYPE), listType, types));
   }
   if (keys.length > 0 && listType !== 'map') {
-    const why = `must be map if ${MAP_KEYS} is non-empty`;
+    const reason = `must be map if ${MAP_KEYS} is non-empty`;
     const at = path.child(LIST_TYPE);
-    errors.push(listType === undefined ? required(at, why) : invalid(at, listType, why));
+    errors.push(listType === undefined ? required(at, reason) : invalid(at, listType, reason));
   }
   if (listType === 'map') checkMapItems(errors, schema, path);
   if (listType === 'map' || listType === 'set') checkNullable(errors, schema, path);
@@ -32,20 +32,20 @@ export function checkListAndMapTypes(errors: Errors, schema: JsonSchema, path: P
 
 function checkType(errors: Errors, { type = '' }: JsonSchema, wanted: string, keyword: string, path: Path): boolean {
   if (type === wanted) return true;
-  const why = `must be ${wanted} if ${keyword} is specified`;
-  errors.push(type === '' ? required(path.child('type'), why) : invalid(path.child('type'), type, why));
+  const reason = `must be ${wanted} if ${keyword} is specified`;
+  errors.push(type === '' ? required(path.child('type'), reason) : invalid(path.child('type'), type, reason));
   return false;
 }
 
 /** Set items are compared as a whole, so they must be atomic. */
 function checkSetItems(errors: Errors, items: JsonSchema, path: Path): void {
-  const why = `must be atomic as item of a list with ${LIST_TYPE}=set`;
+  const reason = `must be atomic as item of a list with ${LIST_TYPE}=set`;
   const { [LIST_TYPE]: listType } = items;
   if (items.type === 'array' && listType !== undefined && listType !== 'atomic') {
-    errors.push(invalid(path.child(LIST_TYPE), listType, why));
+    errors.push(invalid(path.child(LIST_TYPE), listType, reason));
   }
   if (items.type === 'object' && items[MAP_TYPE] !== 'atomic')
-    errors.push(invalid(path.child(MAP_TYPE), listType, why));
+    errors.push(invalid(path.child(MAP_TYPE), listType, reason));
 }
 
 function checkMapItems(errors: Errors, { items, [MAP_KEYS]: keys = [] }: JsonSchema, path: Path): void {
@@ -57,8 +57,8 @@ function checkMapItems(errors: Errors, { items, [MAP_KEYS]: keys = [] }: JsonSch
   } else if (Array.isArray(items)) {
     errors.push(invalid(itemsPath, items, `must only have a single schema if ${LIST_TYPE} is map`));
   } else if (items.type !== 'object') {
-    const why = `must be object if parent array's ${LIST_TYPE} is map`;
-    errors.push(invalid(itemsPath.child('type'), items.type ?? '', why));
+    const reason = `must be object if parent array's ${LIST_TYPE} is map`;
+    errors.push(invalid(itemsPath.child('type'), items.type ?? '', reason));
   } else {
     checkKeys(errors, items, keys, path);
   }
@@ -70,8 +70,8 @@ function checkKeys(errors: Errors, { type, properties = {} }: JsonSchema, keys: 
     if (!property) {
       errors.push(invalid(path.child(MAP_KEYS), keys, 'entries must all be names of item properties'));
     } else if (property.type === 'array' || property.type === 'object') {
-      const why = `must be a scalar type if parent array's ${LIST_TYPE} is map`;
-      errors.push(invalid(path.child('items').child('properties').key(key).child('type'), type, why));
+      const reason = `must be a scalar type if parent array's ${LIST_TYPE} is map`;
+      errors.push(invalid(path.child('items').child('properties').key(key).child('type'), type, reason));
     }
     if (keys.indexOf(key) < at) errors.push(invalid(path.child(MAP_KEYS), keys, 'must not contain duplicate entries'));
   }

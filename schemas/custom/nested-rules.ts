@@ -24,9 +24,9 @@ export function checkValueRules(
   allOf.forEach((inner, at) => checkNested(errors, inner, path.child('allOf').index(at), skipsFirst && at === 0));
   oneOf.forEach((inner, at) => checkNested(errors, inner, path.child('oneOf').index(at)));
   if (not) checkNested(errors, not, path.child('not'));
-  const why = pattern ? findPatternError(pattern) : undefined;
-  if (why) {
-    errors.push(invalid(path.child('pattern'), pattern, `must be a valid regular expression, but isn't: ${why}`));
+  const reason = pattern ? findPatternError(pattern) : undefined;
+  if (reason) {
+    errors.push(invalid(path.child('pattern'), pattern, `must be a valid regular expression, but isn't: ${reason}`));
   }
 }
 

@@ -18,8 +18,8 @@ export interface Pruned {
 /** `isResource` is true if the value has its own metadata, as whole objects do. */
 export function prune(value: unknown, node: SchemaNode, isResource = node.isResource): Pruned {
   const pruner = new Pruner(isResource);
-  const kept = pruner.value(value, node, node.keepsUnknown);
-  return { value: kept, unknown: pruner.unknown.sort() };
+  const pruned = pruner.value(value, node, node.keepsUnknown);
+  return { value: pruned, unknown: pruner.unknown.sort() };
 }
 
 class Pruner {
@@ -38,34 +38,34 @@ class Pruner {
   #items(list: unknown[], node: SchemaNode | undefined, isKept: boolean): unknown[] {
     const items = node?.items;
     const at = this.#path.length;
-    let kept = list;
+    let pruned = list;
     for (const [index, before] of list.entries()) {
       if (typeof before !== 'object') continue;
       this.#path[at] = index;
       const after = this.value(before, items, isKept || items?.keepsUnknown === true);
       if (after === before) continue;
-      if (kept === list) kept = list.slice();
-      kept[index] = after;
+      if (pruned === list) pruned = list.slice();
+      pruned[index] = after;
     }
     this.#path.length = at;
-    return kept;
+    return pruned;
   }
 
   #fields(object: JsonObject, node: SchemaNode | undefined, isKept: boolean): JsonObject {
     const at = this.#path.length;
-    let kept = object;
+    let pruned = object;
     for (const name in object) {
       const before = object[name];
       this.#path[at] = name;
       const after = this.#field(name, before, node, isKept);
-      if (kept === object) {
+      if (pruned === object) {
         if (after === before) continue;
-        kept = fieldsBefore(name, object);
+        pruned = fieldsBefore(name, object);
       }
-      if (after !== undefined) setOwn(kept, name, after);
+      if (after !== undefined) setOwn(pruned, name, after);
     }
     this.#path.length = at;
-    return kept;
+    return pruned;
   }
 
   /** Returns undefined if the field is pruned. */

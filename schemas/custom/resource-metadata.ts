@@ -65,8 +65,8 @@ function normalizeMetadataAt(value: unknown, path: string, unknown: string[]): u
   }
 }
 
-function malformed(path: string, value: unknown, why: string): MalformedMetadataError {
-  return new MalformedMetadataError(`${path}: ${invalid(path, value, why).message}`);
+function malformed(path: string, value: unknown, reason: string): MalformedMetadataError {
+  return new MalformedMetadataError(`${path}: ${invalid(path, value, reason).message}`);
 }
 
 /** Validates the metadata of all resources embedded in the value. */

@@ -61,12 +61,13 @@ export function schemaErrors(schema: RawSchema, hasStatus: boolean, path: Path):
 function rootErrors(schema: RawSchema, path: Path): FieldError[] {
   const { type = '' } = schema;
   if (type !== '' && type !== 'object') {
-    const why = 'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
-    return [invalid(path.child('type'), type, why)];
+    const reason =
+      'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
+    return [invalid(path.child('type'), type, reason)];
   }
   const isSet = (keyword: (typeof NOT_AT_ROOT)[number]) =>
     keyword.startsWith('x-') || keyword === 'nullable' ? Boolean(schema[keyword]) : schema[keyword] !== undefined;
   if (!NOT_AT_ROOT.some(isSet)) return [];
-  const why = `only [${ROOT_FIELDS}] fields are allowed at the root of the schema if the status subresource is enabled`;
-  return [invalid(path, schema, why)];
+  const reason = `only [${ROOT_FIELDS}] fields are allowed at the root of the schema if the status subresource is enabled`;
+  return [invalid(path, schema, reason)];
 }

@@ -59,8 +59,8 @@ function checkType(errors: Errors, schema: JsonSchema, level: Level, path: Path)
   const { type = '' } = schema;
   const at = path.child('type');
   if (schema['x-kubernetes-embedded-resource'] && type !== 'object') {
-    const why = 'must be object if x-kubernetes-embedded-resource is true';
-    errors.push(type === '' ? required(at, why) : invalid(at, type, why));
+    const reason = 'must be object if x-kubernetes-embedded-resource is true';
+    errors.push(type === '' ? required(at, reason) : invalid(at, type, reason));
   } else if (type === '' && !schema['x-kubernetes-int-or-string'] && !schema['x-kubernetes-preserve-unknown-fields']) {
     errors.push(required(at, MISSING_TYPE[level]));
   }
@@ -70,13 +70,13 @@ function checkType(errors: Errors, schema: JsonSchema, level: Level, path: Path)
 
 function checkResource(errors: Errors, schema: JsonSchema, path: Path): void {
   if (schema.additionalProperties !== undefined) {
-    const why = 'must not be used if x-kubernetes-embedded-resource is set';
-    errors.push(forbidden(path.child('additionalProperties'), why));
+    const reason = 'must not be used if x-kubernetes-embedded-resource is set';
+    errors.push(forbidden(path.child('additionalProperties'), reason));
   }
   if (schema['x-kubernetes-preserve-unknown-fields'] || Object.keys(schema.properties ?? {}).length > 0) return;
-  const why =
+  const reason =
     'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields';
-  errors.push(required(path.child('properties'), why));
+  errors.push(required(path.child('properties'), reason));
 }
 
 function checkTypeMeta(errors: Errors, properties: Readonly<Record<string, JsonSchema>>, path: Path): void {
@@ -94,6 +94,6 @@ function checkRootMetadata(errors: Errors, metadata: JsonSchema, path: Path): vo
   const { type: _type, default: _default, properties = {}, ...rest } = metadata;
   const isNameOnly = Object.keys(properties).every((name) => name === 'name' || name === 'generateName');
   if (isNameOnly && deepEqual(rest, {})) return;
-  const why = 'must not specify anything other than name and generateName, but metadata is implicitly specified';
-  errors.push(forbidden(path.child('properties').key('metadata'), why));
+  const reason = 'must not specify anything other than name and generateName, but metadata is implicitly specified';
+  errors.push(forbidden(path.child('properties').key('metadata'), reason));
 }

@@ -76,8 +76,8 @@ export class ValidationReport {
   }
 
   missing(name: string): void {
-    this.#add((place) => {
-      const parent = place.name ? place.field : place.prefix;
+    this.#add((location) => {
+      const parent = location.name ? location.field : location.prefix;
       const field = parent ? `${parent}.${name}` : name;
       return [`${field} missing`, required(field)];
     });
@@ -118,7 +118,7 @@ export class ValidationReport {
     for (const [text, error] of other.#errors) this.#keep(text, error);
   }
 
-  #add(errorAt: (place: ValidationPath) => readonly [text: string, error: FieldError]): void {
+  #add(errorAt: (location: ValidationPath) => readonly [text: string, error: FieldError]): void {
     this.isValid = false;
     if (!this.isQuiet && this.#errors.size < ERRORS_MAX) this.#keep(...errorAt(this.path));
   }

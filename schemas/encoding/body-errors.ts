@@ -7,18 +7,18 @@ const SHOWN_BYTES = 30;
 const OPEN_BRACE = 0x7b;
 
 /** For a body whose kind cannot be determined. */
-export function unrecognized(bytes: Uint8Array, { schema }: BodyType, why: string): BadRequestError {
+export function unrecognized(bytes: Uint8Array, { schema }: BodyType, reason: string): BadRequestError {
   return new BadRequestError(
-    `the object provided is unrecognized (must be of type ${goNameOf(schema)}): ${why} (${beginningOf(bytes)})`,
+    `the object provided is unrecognized (must be of type ${goNameOf(schema)}): ${reason} (${beginningOf(bytes)})`,
   );
 }
 
 /** For a body of a known kind whose fields cannot be decoded. */
-export function cannotBeHandled(object: JsonObject, { schema, version }: BodyType, why: string): BadRequestError {
+export function cannotBeHandled(object: JsonObject, { schema, version }: BodyType, reason: string): BadRequestError {
   const wanted = goNameOf(schema);
   const kind = typeof object['kind'] === 'string' && object['kind'] ? object['kind'] : wanted;
   const shown = JSON.stringify(version ?? schema.split('.').at(-2));
-  return new BadRequestError(`${kind} in version ${shown} cannot be handled as a ${wanted}: ${why}`);
+  return new BadRequestError(`${kind} in version ${shown} cannot be handled as a ${wanted}: ${reason}`);
 }
 
 const goNameOf = (schema: string): string => schema.slice(schema.lastIndexOf('.') + 1);

@@ -22,9 +22,9 @@ export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
   const object = value ?? {};
   const dropped = droppedFieldWarnings(object);
   if (duplicates.length === 0 || mode === 'Ignore') return { object, warnings: dropped };
-  const why = `error converting YAML to JSON: yaml: unmarshal errors:\n${duplicates.map(repeatedKey).join('\n')}`;
-  if (mode === 'Strict') throw new BadRequestError(`error strict decoding YAML: ${why}`);
-  return { object, warnings: [why, ...dropped] };
+  const reason = `error converting YAML to JSON: yaml: unmarshal errors:\n${duplicates.map(repeatedKey).join('\n')}`;
+  if (mode === 'Strict') throw new BadRequestError(`error strict decoding YAML: ${reason}`);
+  return { object, warnings: [reason, ...dropped] };
 }
 
 /** The JSON parser reports duplicates as paths, and the YAML parser as complete messages. */

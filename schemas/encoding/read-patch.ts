@@ -57,4 +57,4 @@ function parsed(text: string): unknown {
   }
 }
 
-const undecodable = (why: string): BadRequestError => new BadRequestError(`error decoding patch: ${why}`);
+const undecodable = (reason: string): BadRequestError => new BadRequestError(`error decoding patch: ${reason}`);

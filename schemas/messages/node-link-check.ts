@@ -24,8 +24,8 @@ const containersMax = 1_024;
 const labelsMax = 1_024;
 const textMax = 32 * 1_024;
 
-function refuse(path: string, why: string): never {
-  throw new BadRequestError(`${path} ${why}`);
+function refuse(path: string, reason: string): never {
+  throw new BadRequestError(`${path} ${reason}`);
 }
 
 /** Fields that are not in the shape are dropped. */

@@ -20,10 +20,10 @@ interface NodeConstraints {
 
 export function labelHurdles({ nodeSelector = {}, requiredTerms }: NodeConstraints, node: LabeledNode): Hurdle[] {
   const missing = Object.entries(nodeSelector).filter(([label, value]) => node.labels[label] !== value);
-  const hurdles: Hurdle[] = missing.map(([label, value]) => ({ kind: 'label', what: `${label}=${value}` }));
+  const blockers: Hurdle[] = missing.map(([label, value]) => ({ kind: 'label', what: `${label}=${value}` }));
   if (requiredTerms && !requiredTerms.some((term) => matchesTerm(term, node)))
-    hurdles.push({ kind: 'label', what: termsText(requiredTerms) });
-  return hurdles;
+    blockers.push({ kind: 'label', what: termsText(requiredTerms) });
+  return blockers;
 }
 
 /** Formats terms like `disk In [ssd], zone Exists`, joining alternatives with `or`. */

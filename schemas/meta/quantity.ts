@@ -86,8 +86,8 @@ function canonicalBinary(value: bigint): string {
 function parse(text: string): Quantity | string {
   const match = text === '' || text.length > TEXT_MAX ? null : SYNTAX.exec(text);
   if (!match) return MALFORMED;
-  const [, sign, whole = '', fraction = '', ending = ''] = match;
-  const suffix = suffixOf(ending);
+  const [, sign, whole = '', fraction = '', suffixText = ''] = match;
+  const suffix = suffixOf(suffixText);
   if (!suffix) return "unable to parse quantity's suffix";
   const { exponent, factor } = suffix;
   const digits = BigInt(whole + fraction) * (sign === '-' ? -1n : 1n);
@@ -100,17 +100,17 @@ function parse(text: string): Quantity | string {
     nanos,
     milli: Number(divideAwayFromZero(nanos, 1_000_000n)),
     value: Number(divideAwayFromZero(nanos, NANOS)),
-    canonical: looksCanonical(whole || '0', fraction, suffix, ending) ? text : canonicalOf(nanos, format),
+    canonical: looksCanonical(whole || '0', fraction, suffix, suffixText) ? text : canonicalOf(nanos, format),
   };
 }
 
 const capped = (nanos: bigint) => (nanos > LARGEST ? LARGEST : nanos < -LARGEST ? -LARGEST : nanos);
 
 /** Go preserves any text that it considers canonical, even if it is not quite (`+5`, `1.500`, `07`). */
-function looksCanonical(whole: string, fraction: string, { format, exponent }: Suffix, ending: string): boolean {
+function looksCanonical(whole: string, fraction: string, { format, exponent }: Suffix, suffixText: string): boolean {
   const digits = whole + fraction;
   if (format === 'binary') {
-    const power = BINARY_SUFFIXES.indexOf(ending);
+    const power = BINARY_SUFFIXES.indexOf(suffixText);
     return fraction === '' && digits.length + power * 3 < 15 && (Number(digits) & 7) !== 0;
   }
   const scale = exponent - fraction.length;

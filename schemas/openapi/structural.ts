@@ -66,7 +66,7 @@ function checkObject(value: unknown, plan: TypePlan): unknown {
   const outer = walk.struct;
   const depth = walk.depth++;
   walk.struct = plan.goName;
-  let kept = object;
+  let pruned = object;
   let previous: FieldPlan | undefined;
   let quoted = 0; // A local counter is faster than `walk.quoted`.
   for (const name in object) {
@@ -85,16 +85,16 @@ function checkObject(value: unknown, plan: TypePlan): unknown {
       after = checkField(before, field);
     }
     previous = field ?? previous;
-    if (kept === object) {
+    if (pruned === object) {
       if (after === before && after !== undefined) continue;
-      kept = fieldsBefore(name, object);
+      pruned = fieldsBefore(name, object);
     }
-    if (after !== undefined) kept[name] = after;
+    if (after !== undefined) pruned[name] = after;
   }
   walk.quoted += quoted;
   walk.depth = depth;
   walk.struct = outer;
-  return kept;
+  return pruned;
 }
 
 /**
@@ -112,16 +112,16 @@ function fieldsBefore(end: string, object: JsonObject): JsonObject {
 
 function checkField(value: unknown, field: FieldPlan): unknown {
   if (field.shape === 'plain') {
-    const kept = checkItem(value, field);
-    return field.dropZero && !value ? undefined : kept;
+    const checked = checkItem(value, field);
+    return field.dropZero && !value ? undefined : checked;
   }
-  const kept = field.shape === 'list' ? checkList(value, field) : checkMap(value, field);
-  return field.dropZero && isEmpty(kept) ? undefined : kept;
+  const checked = field.shape === 'list' ? checkList(value, field) : checkMap(value, field);
+  return field.dropZero && isEmpty(checked) ? undefined : checked;
 }
 
-function isEmpty(kept: object): boolean {
-  if (Array.isArray(kept)) return kept.length === 0;
-  for (const _ in kept) return false;
+function isEmpty(checked: object): boolean {
+  if (Array.isArray(checked)) return checked.length === 0;
+  for (const _ in checked) return false;
   return true;
 }
 
@@ -142,18 +142,18 @@ function checkItem(value: unknown, field: FieldPlan): unknown {
 
 function checkList(value: unknown, field: FieldPlan): unknown[] {
   if (!Array.isArray(value)) return wrongType(value, field.goListType);
-  let kept: unknown[] = value;
+  let checked: unknown[] = value;
   const depth = walk.depth++;
   for (let at = 0; at < value.length; at++) {
     const before: unknown = value[at];
     walk.path[depth] = at;
     const after = before === null ? field.zero() : checkItem(before, field);
     if (after === before) continue;
-    if (kept === value) kept = value.slice();
-    kept[at] = after;
+    if (checked === value) checked = value.slice();
+    checked[at] = after;
   }
   walk.depth = depth;
-  return kept;
+  return checked;
 }
 
 function checkMap(value: unknown, field: FieldPlan): JsonObject {
@@ -162,18 +162,18 @@ function checkMap(value: unknown, field: FieldPlan): JsonObject {
   const { depth } = walk;
   const isDeep = field.type === 'object';
   if (isDeep) walk.depth++;
-  let kept = map;
+  let checked = map;
   for (const key in map) {
     walk.quoted++;
     const before = map[key];
     if (isDeep) walk.path[depth] = new MapKey(key);
     const after = checkValue(before, field);
     if (after === before) continue;
-    if (kept === map) kept = { ...map };
-    kept[key] = after;
+    if (checked === map) checked = { ...map };
+    checked[key] = after;
   }
   walk.depth = depth;
-  return kept;
+  return checked;
 }
 
 function checkValue(value: unknown, field: FieldPlan): unknown {

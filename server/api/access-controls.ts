@@ -23,20 +23,26 @@ export interface AccessControls extends TokenSources, Audit {
 }
 
 /** Throws an Error with one line per problem if a configuration file is invalid. */
-export async function loadAccessControls(flags: AccessFlags, life: ProcessContext): Promise<AccessControls> {
+export async function loadAccessControls(flags: AccessFlags, context: ProcessContext): Promise<AccessControls> {
   const { authorizationConfig, requestheaderClientCaFile } = flags;
   return {
     plugInChoice: await loadPluginSelection(flags),
     tokenRules: await loadTokenRules(flags),
-    ...(await loadAudit(flags, life)),
-    ...(hasTokenSources(flags) ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, life) : {}),
+    ...(await loadAudit(flags, context)),
+    ...(hasTokenSources(flags)
+      ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, context)
+      : {}),
     proxies:
       requestheaderClientCaFile === undefined
         ? undefined
-        : await (await import('../auth/header-proxies.js')).loadTrustedProxies(requestheaderClientCaFile, flags, life),
+        : await (await import('../auth/header-proxies.js')).loadTrustedProxies(
+            requestheaderClientCaFile,
+            flags,
+            context,
+          ),
     authorizers:
       authorizationConfig === undefined
         ? undefined
-        : await (await import('../auth/authorization-file.js')).loadAuthorizationConfig(authorizationConfig, life),
+        : await (await import('../auth/authorization-file.js')).loadAuthorizationConfig(authorizationConfig, context),
   };
 }

@@ -119,9 +119,9 @@ export class ApiServerFactory {
     const streams = { podStreams, proxy, post: createPostJson(bus), fairness };
     const aggregation = { apis: this.apis, servers: this.servers, proxy };
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
-    const parts = this.gatewayOptions();
-    const offered = new OfferedTypes(parts);
-    const options = { ...parts, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
+    const deps = this.gatewayOptions();
+    const offered = new OfferedTypes(deps);
+    const options = { ...deps, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
     const { audited, anonymous, proxies } = controls ?? {};
     return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
   }
@@ -129,7 +129,7 @@ export class ApiServerFactory {
   /** Starts listening and creates the objects that every cluster has. Throws ListenError. */
   async serve(
     facts: ApiFacts,
-    ends: Cleanups,
+    cleanups: Cleanups,
   ): Promise<ServedApi & { server: GatewayServer; port: number; apiService: ApiServiceReconciler }> {
     const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
     const server = this.create(facts);
@@ -138,20 +138,20 @@ export class ApiServerFactory {
     await this.caches.of(USER_REGISTRY.type); // Revocations must be loaded before the first request.
     const machineAddress = addressForPods();
     const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
-    ends.push(() => server.stop());
+    cleanups.push(() => server.stop());
     const caCertificatePem = trustedPem(certificates.ca);
-    const place = {
+    const location = {
       apiHost: host,
       apiPort: port,
       machineAddress,
       serviceAddress: apiServiceOf(serviceRange).host,
     };
-    const known = { caCertificatePem, serviceRange, serviceRange6, ...place };
+    const known = { caCertificatePem, serviceRange, serviceRange6, ...location };
     await ensure(bootstrapObjects(known));
     const reconcilerDeps = { ...this.ports, caches: this.caches, ensure };
     const apiService = await reconcileApiService(reconcilerDeps, known);
-    ends.push(() => apiService.stop(), await reconcileFlowControl(reconcilerDeps));
-    if (!reconcilerDeps.caches.isSoleWriter) ends.push(reconcileApiEndpoints(reconcilerDeps, known));
+    cleanups.push(() => apiService.stop(), await reconcileFlowControl(reconcilerDeps));
+    if (!reconcilerDeps.caches.isSoleWriter) cleanups.push(reconcileApiEndpoints(reconcilerDeps, known));
     return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
   }
 }

@@ -23,9 +23,9 @@ export const auditPolicyFileOf = ({ auditPolicy, auditPolicyFile }: AuditFlags):
   auditPolicy ?? auditPolicyFile;
 
 /** Returns an empty object if auditing is off. Throws an Error with one line per problem. */
-export async function loadAudit(flags: AuditFlags, life: ProcessContext): Promise<Audit> {
+export async function loadAudit(flags: AuditFlags, context: ProcessContext): Promise<Audit> {
   const policy = auditPolicyFileOf(flags);
-  if (policy !== undefined) return (await import('./audit.js')).openAudit(policy, flags, life);
+  if (policy !== undefined) return (await import('./audit.js')).openAudit(policy, flags, context);
   assertNoAuditBackend(flags);
   return {};
 }

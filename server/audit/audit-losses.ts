@@ -14,7 +14,7 @@ export class AuditLosses {
   constructor(private readonly life: Pick<ProcessContext, 'clock' | 'logger'>) {}
 
   /** Returns the callback through which a backend reports dropped events. `place` is the backend's destination. */
-  reporterFor(plugin: Plugin, place: string): (events: number, why: Error) => void {
+  reporterFor(plugin: Plugin, place: string): (events: number, cause: Error) => void {
     this.#lost.set(plugin, 0);
     return (events, { message: error }) => {
       const lost = this.#lost.get(plugin)! + events;

@@ -27,26 +27,26 @@ export function readPolicy(file: string): AuditPolicy {
  * With a webhook, a log file is written only if `--audit-log-path` is set. Throws if the policy or a backend is
  * invalid.
  */
-export async function openAudit(file: string, flags: AuditFlags, life: ProcessContext): Promise<Audit> {
+export async function openAudit(file: string, flags: AuditFlags, context: ProcessContext): Promise<Audit> {
   const policy = readPolicy(file);
   const { auditLogPath, auditWebhookConfigFile } = flags;
-  const losses = new AuditLosses(life);
+  const losses = new AuditLosses(context);
   const sinks: AuditSink[] = [];
   if (auditWebhookConfigFile !== undefined)
-    sinks.push((await import('./audit-webhook.js')).openAuditWebhook(auditWebhookConfigFile, flags, life, losses));
-  if (auditLogPath !== undefined || sinks.length === 0) sinks.push(await openAuditLog(flags, life, losses));
+    sinks.push((await import('./audit-webhook.js')).openAuditWebhook(auditWebhookConfigFile, flags, context, losses));
+  if (auditLogPath !== undefined || sinks.length === 0) sinks.push(await openAuditLog(flags, context, losses));
   let events = 0;
   const write = async (line: string) => {
     events++;
     for (const sink of sinks) await sink.write(line);
   };
-  const parts = { policy, clock: life.clock, sink: { write } };
+  const deps = { policy, clock: context.clock, sink: { write } };
   return {
     audited({ server, metrics }) {
       metrics.add(() => `${eventsText(events)}${losses.metricsText()}`);
-      return new AuditedApi(parts, server);
+      return new AuditedApi(deps, server);
     },
-    auditedClient: (originator, clientOf, kinds) => new AuditedClient({ ...parts, kinds }, originator, clientOf),
+    auditedClient: (originator, clientOf, kinds) => new AuditedClient({ ...deps, kinds }, originator, clientOf),
   };
 }
 

@@ -30,18 +30,18 @@ const getJson: GetJson = async (url, ca) => {
 /** Throws an Error that names the file, with one line per problem. */
 export async function loadAuthenticationConfig(
   file: string,
-  life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
+  context: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
   ownIssuers: readonly string[] = [],
 ): Promise<{ readonly issued: TokenVerifier; readonly anonymous: AnonymousRules | undefined }> {
   let tokens: JwtAuthenticator | undefined;
   let anonymous: AnonymousRules | undefined;
   try {
-    await watchConfigFile(file, life, async (bytes, isFirst) => {
+    await watchConfigFile(file, context, async (bytes, isFirst) => {
       const rules = parseAuthenticationConfiguration(readSettings(bytes), [...ownIssuers, ISSUER]);
       if (isFirst) anonymous = rules.anonymous;
       else if (!deepEqual(anonymous, rules.anonymous))
         throw new Error('anonymous: Forbidden: changed from initial configuration file');
-      const next = new JwtAuthenticator(rules.issuers, { ...life, get: getJson });
+      const next = new JwtAuthenticator(rules.issuers, { ...context, get: getJson });
       // At startup an issuer may not be up yet. On reload, the old issuers stay in effect until the new ones respond.
       if (!isFirst) await next.areReachable();
       tokens = next;

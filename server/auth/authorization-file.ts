@@ -39,20 +39,20 @@ function authorizerOf(
  */
 export async function loadAuthorizationConfig(
   file: string,
-  life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
+  context: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
 ): Promise<(roles: Authorizer, nodes: Authorizer) => Authorizer> {
   /** Replaced each time the file is loaded. */
   let make = (_own: BuiltInAuthorizers): Authorizer => NO_OPINION;
   let version = 0;
   let requiredTypes: readonly string[] = [];
   try {
-    await watchConfigFile(file, life, (bytes, isFirst) => {
+    await watchConfigFile(file, context, (bytes, isFirst) => {
       const rules = parseAuthorizationConfiguration(readSettings(bytes));
       const types = rules.flatMap(({ type }) => (type === 'Webhook' ? [] : type));
       const missing = requiredTypes.filter((type) => !types.some((one) => one === type));
       if (missing.length > 0) throw new Error(`missing required types: [${missing.join(' ')}]`);
       if (isFirst) requiredTypes = types.toSorted(); // Reloads must keep these, so that a typo locks nobody out.
-      const links = (builtIn: BuiltInAuthorizers) => rules.map((one) => authorizerOf(one, builtIn, life));
+      const links = (builtIn: BuiltInAuthorizers) => rules.map((one) => authorizerOf(one, builtIn, context));
       links({ roles: NO_OPINION, nodes: NO_OPINION }); // A trial build reports invalid entries now.
       make = (builtIn) => new AuthorizerChain(links(builtIn));
       version++;

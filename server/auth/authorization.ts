@@ -24,9 +24,9 @@ export interface Authorization {
   /**
    * Starts watching roles and bindings. Call it before the first request. Idempotent. Throws ServiceUnavailableError.
    */
-  follow(views: Views, refusals: DenialReport): Promise<void>;
+  follow(views: Views, rejections: DenialReport): Promise<void>;
   /** Reports whether the default roles were created. */
-  setRolesCreated(areThere: boolean): void;
+  setRolesCreated(arePresent: boolean): void;
 }
 
 /**
@@ -45,16 +45,16 @@ export async function createAuthorization(mode: AuthorizationMode | undefined): 
   const roles = new RbacAuthorizer();
   const nodes = new LazyNodeAuthorizer();
   const both = mode === 'RBAC' ? roles : new NodesAndRoles(nodes, roles);
-  const rights = mode === undefined ? new SwitchableAuthorizer(both) : undefined;
-  const isEnforced = () => rights?.areOn ?? true;
-  const lateRoles = new LazyRoles(rights ?? both);
+  const authorizer = mode === undefined ? new SwitchableAuthorizer(both) : undefined;
+  const isEnforced = () => authorizer?.areOn ?? true;
+  const lateRoles = new LazyRoles(authorizer ?? both);
   return {
     authorizer: lateRoles,
     nodes,
-    plugIns: [new EscalationCheck(roles), new SignerCheck(roles), new SwitchGuard(roles)].map((plugIn) => ({
-      name: plugIn.name,
-      looksAt: (write) => plugIn.looksAt(write),
-      check: (request) => (isEnforced() ? plugIn.check(request) : undefined),
+    plugIns: [new EscalationCheck(roles), new SignerCheck(roles), new SwitchGuard(roles)].map((plugin) => ({
+      name: plugin.name,
+      looksAt: (write) => plugin.looksAt(write),
+      check: (request) => (isEnforced() ? plugin.check(request) : undefined),
     })),
     healthCheck: {
       name: 'poststarthook/rbac/bootstrap-roles',
@@ -64,11 +64,11 @@ export async function createAuthorization(mode: AuthorizationMode | undefined): 
     get isEnforced() {
       return isEnforced();
     },
-    async follow(views, refusals) {
+    async follow(views, rejections) {
       nodes.follow(views);
-      await Promise.all([roles.follow(views), rights?.follow(views, refusals)]);
+      await Promise.all([roles.follow(views), authorizer?.follow(views, rejections)]);
     },
-    setRolesCreated: (areThere) => lateRoles.made(areThere),
+    setRolesCreated: (arePresent) => lateRoles.made(arePresent),
   };
 }
 

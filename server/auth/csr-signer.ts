@@ -25,8 +25,8 @@ export function createCsrSigner(
       roles ??= new RbacAuthorizer();
       await roles.follow(views);
       const { group, plural: resource } = certificateSigningRequest;
-      const place = { version: '*', namespace: undefined, name: undefined };
-      return roles.authorize({ user, verb: 'create', group, resource, subresource, ...place }).allowed;
+      const target = { version: '*', namespace: undefined, name: undefined };
+      return roles.authorize({ user, verb: 'create', group, resource, subresource, ...target }).allowed;
     },
   };
 }

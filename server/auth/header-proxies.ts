@@ -32,11 +32,11 @@ function parseProxyRules(flags: AccessFlags): ProxyRules {
 export async function loadTrustedProxies(
   file: string,
   flags: AccessFlags,
-  life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
+  context: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
 ): Promise<TrustedProxies> {
   const proxies = new TrustedProxies(parseProxyRules(flags));
   try {
-    await watchConfigFile(file, life, (bytes) => proxies.trust(bytes.toString()));
+    await watchConfigFile(file, context, (bytes) => proxies.trust(bytes.toString()));
   } catch (error) {
     throw new Error(`--requestheader-client-ca-file ${file}: ${(error as Error).message}`);
   }

@@ -21,12 +21,12 @@ export interface ServedCluster {
  * matches the cluster is kept, with any namespace and contexts that the user added.
  */
 export function writeKubeconfig(
-  dataFolder: string,
+  dataDirectory: string,
   { url, cluster }: ServedCluster,
   { ca, admin }: Pick<ClusterCertificates, 'ca' | 'admin'>,
 ): string {
-  const file = path.join(dataFolder, 'admin.kubeconfig');
-  const facts = { server: url, caPem: trustedPem(ca), user: admin, name: cluster ?? clusterNameOf(dataFolder) };
+  const file = path.join(dataDirectory, 'admin.kubeconfig');
+  const facts = { server: url, caPem: trustedPem(ca), user: admin, name: cluster ?? clusterNameOf(dataDirectory) };
   if (!existsSync(file) || !kubeconfigMatches(readFileSync(file, 'utf8'), facts))
     writeFileAtomicSync(file, kubeconfig(facts), 0o600);
   chmodSync(file, 0o600);
@@ -37,7 +37,7 @@ export function writeKubeconfig(
  * Derives a context name, so that several clusters fit in one kubeconfig: `troupe` for `.troupe`, `hundred` for
  * `/tmp/hundred`.
  */
-export function clusterNameOf(dataFolder: string): string {
-  const name = path.basename(dataFolder).replaceAll(/[\s!-,/:-@[-^`{-~]+/g, '-');
+export function clusterNameOf(dataDirectory: string): string {
+  const name = path.basename(dataDirectory).replaceAll(/[\s!-,/:-@[-^`{-~]+/g, '-');
   return name.replaceAll(/^[._-]+|-+$/g, '') || defaultName;
 }

@@ -15,7 +15,7 @@ export interface TokenSources {
 const DEFAULT_CACHE_TTL = '2m0s';
 
 /** Throws an Error with one line per problem if a configuration file is invalid. */
-export async function loadTokenSources(flags: AccessFlags, life: ProcessContext): Promise<TokenSources> {
+export async function loadTokenSources(flags: AccessFlags, context: ProcessContext): Promise<TokenSources> {
   const { tokenAuthFile, authenticationConfig, authenticationTokenWebhookConfigFile } = flags;
   const listed = tokenAuthFile === undefined ? undefined : await loadTokenFile(tokenAuthFile);
   const configured =
@@ -23,13 +23,13 @@ export async function loadTokenSources(flags: AccessFlags, life: ProcessContext)
       ? undefined
       : await (await import('./authentication-file.js')).loadAuthenticationConfig(
           authenticationConfig,
-          life,
+          context,
           flags.serviceAccountIssuer,
         );
   const webhook =
     authenticationTokenWebhookConfigFile === undefined
       ? undefined
-      : await createWebhookVerifier(authenticationTokenWebhookConfigFile, flags, life);
+      : await createWebhookVerifier(authenticationTokenWebhookConfigFile, flags, context);
   const all = [listed, configured?.issued, webhook].flatMap((one) => one ?? []);
   return { issued: all.length > 0 ? chainVerifiers(all) : undefined, anonymous: configured?.anonymous };
 }

@@ -46,8 +46,8 @@ export interface AllInOne {
 }
 
 /** Throws BusUnusableError, StoreUnusableError, SettingsError or ListenError, after stopping whatever was started. */
-export async function startAllInOne(options: AllInOneOptions, dataFolder: string): Promise<AllInOne> {
-  const { life, end } = createProcessContext('troupe', dataFolder);
+export async function startAllInOne(options: AllInOneOptions, dataDirectory: string): Promise<AllInOne> {
+  const { life, end } = createProcessContext('troupe', dataDirectory);
   try {
     return { ...(await startComponents(options, life)), stop: end };
   } catch (error) {
@@ -56,11 +56,11 @@ export async function startAllInOne(options: AllInOneOptions, dataFolder: string
   }
 }
 
-async function startComponents(options: AllInOneOptions, life: ProcessContext): Promise<Omit<AllInOne, 'stop'>> {
-  const controls = await loadAccessControls(options.access ?? {}, life);
+async function startComponents(options: AllInOneOptions, context: ProcessContext): Promise<Omit<AllInOne, 'stop'>> {
+  const controls = await loadAccessControls(options.access ?? {}, context);
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
   const { plugInChoice, tokenRules, auditedClient } = controls;
-  const hosting = { ...life, plugIns: authorization?.plugIns, plugInChoice, tokenRules, auditedClient };
+  const hosting = { ...context, plugIns: authorization?.plugIns, plugInChoice, tokenRules, auditedClient };
   const { scheduler, cluster } = options;
   const serviceRange6 = parseServiceRangeFlag(options.serviceCidr)?.range6;
   const { bus, caches, createGateway, ...hostState } = await startHostProcess(
@@ -72,14 +72,18 @@ async function startComponents(options: AllInOneOptions, life: ProcessContext): 
   );
   const { server, ...served } = await createGateway().start(
     { ...hostState, ...options.api, cluster, serviceRange6, authorization, controls },
-    life,
+    context,
   );
-  const network = resolveNetworkSwitch(life.dataFolder, options.network, knownClusterId(life.dataFolder) === undefined);
-  const clusterId = ensureAgentId(life.dataFolder, options.cluster, life.random);
-  const openPort = createKubeletPortOpener(server, life.logger);
-  const openPodsApi = authorization?.isEnforced ? createPodsApiOpener(server, life.logger) : undefined;
+  const network = resolveNetworkSwitch(
+    context.dataFolder,
+    options.network,
+    knownClusterId(context.dataFolder) === undefined,
+  );
+  const clusterId = ensureAgentId(context.dataFolder, options.cluster, context.random);
+  const openPort = createKubeletPortOpener(server, context.logger);
+  const openPodsApi = authorization?.isEnforced ? createPodsApiOpener(server, context.logger) : undefined;
   const edge = { host: options.api.host };
-  const place = {
+  const location = {
     clusterId,
     serviceRange: hostState.serviceRange,
     openPort,
@@ -89,7 +93,7 @@ async function startComponents(options: AllInOneOptions, life: ProcessContext): 
     isMultiNode: true,
     edge,
   };
-  const machine = await startMachine(options.machine, { ...life, bus, ...place });
-  life.cleanups.push(() => machine.stop());
+  const machine = await startMachine(options.machine, { ...context, bus, ...location });
+  context.cleanups.push(() => machine.stop());
   return { ...served, caches, notice: openAccessWarning(authorization) };
 }

@@ -17,8 +17,9 @@ export function createBusErrorReporter(
   let isReported = false;
   return (message) => {
     if (message.startsWith(`${REFUSED}${cluster}.${nodesSubject('')}`)) {
-      const why = "this node's NATS permissions are from an older release, so hosts send it these changes individually";
-      logger.warn({}, `${message}: ${why}; run troupe rights again`);
+      const reason =
+        "this node's NATS permissions are from an older release, so hosts send it these changes individually";
+      logger.warn({}, `${message}: ${reason}; run troupe rights again`);
       return;
     }
     logger.warn({}, message);

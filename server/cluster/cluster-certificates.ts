@@ -73,9 +73,9 @@ export function openServiceAccountTokens(
   ports: ProcessPorts,
   rules?: TokenRules,
 ): Promise<ServiceAccountTokens> {
-  const isThere = boundObjects.createCheck();
+  const isPresent = boundObjects.createCheck();
   const { clock, random } = ports;
-  return retryUntilAvailable(ports, () => ServiceAccountTokens.open(records, clock, random, isThere, rules));
+  return retryUntilAvailable(ports, () => ServiceAccountTokens.open(records, clock, random, isPresent, rules));
 }
 
 /** A view of the records that rejects every write. */

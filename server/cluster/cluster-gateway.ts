@@ -52,29 +52,29 @@ export class ClusterGateway {
   ) {}
 
   /** Resolves once a host has stored the objects that every cluster starts with. */
-  async start({ store, cluster, ...facts }: ClusterApi, life: ProcessContext): Promise<ServedApi> {
+  async start({ store, cluster, ...facts }: ClusterApi, context: ProcessContext): Promise<ServedApi> {
     await this.definitions.start();
-    await retryUntilAvailable(life, () => this.apis.start());
-    await retryUntilAvailable(life, async () => facts.authorization?.follow(this.views, this.denials));
+    await retryUntilAvailable(context, () => this.apis.start());
+    await retryUntilAvailable(context, async () => facts.authorization?.follow(this.views, this.denials));
     const [caches, client] = [this.caches, this.clients.clientFor('gateway')];
-    await retryUntilAvailable(life, () => caches.of(USER_REGISTRY.type));
-    await retryUntilAvailable(life, () => assertNoOtherRange6(caches, facts.serviceRange6));
+    await retryUntilAvailable(context, () => caches.of(USER_REGISTRY.type));
+    await retryUntilAvailable(context, () => assertNoOtherRange6(caches, facts.serviceRange6));
     const ensure = (objects: readonly Draft[]) =>
-      retryUntilAvailable(life, () => ensureObjects(caches, client, objects).catch(markTransientIfBusy));
+      retryUntilAvailable(context, () => ensureObjects(caches, client, objects).catch(markTransientIfBusy));
     const healthChecks = gatewayChecks({ bus: this.ports.bus, store, caches });
-    const served = await this.api.serve({ ...facts, healthChecks, ensure }, life.cleanups);
-    ensureDefaults(life, ensure, facts.authorization, facts.serviceRange);
+    const served = await this.api.serve({ ...facts, healthChecks, ensure }, context.cleanups);
+    ensureDefaults(context, ensure, facts.authorization, facts.serviceRange);
     const { server, url, port } = served;
     // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
     if (facts.authorization?.isEnforced) {
       const calls = serveApiTunnels(this.ports.bus, facts.host, port);
-      life.cleanups.push(() => calls.end());
+      context.cleanups.push(() => calls.end());
     }
     return {
       server,
       url,
       port,
-      kubeconfigPath: maintainCertificates({ ...served, cluster }, life, onCaChange(store, life)),
+      kubeconfigPath: maintainCertificates({ ...served, cluster }, context, onCaChange(store, context)),
       notice: openAccessWarning(facts.authorization),
     };
   }

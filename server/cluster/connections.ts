@@ -30,16 +30,16 @@ export function openBus(options: ClusterOptions, identity: BusIdentity, ports: P
 /** Throws StoreUnusableError or SettingsError. A read-only store waits until a host has created the cluster. */
 export async function openStore(
   options: ClusterOptions,
-  life: { readonly incarnation: string; readonly readOnly?: boolean },
+  context: { readonly incarnation: string; readonly readOnly?: boolean },
   ports: ProcessPorts,
 ): Promise<RedisStore> {
   const settings = storeSettings(options);
   const { clock, random, logger } = ports;
   const encryption = await loadEncryption(options);
   const { limits } = encryption;
-  const opening = { ...settings, ...life, limits, cluster: options.cluster, clock, random, logger };
+  const opening = { ...settings, ...context, limits, cluster: options.cluster, clock, random, logger };
   const store = await retryUntilAvailable(ports, () => RedisStore.open(opening));
-  const { readOnly = false } = life;
+  const { readOnly = false } = context;
   try {
     return await retryUntilAvailable(ports, () => encryption.wrap(store, { clock, random, logger, readOnly }));
   } catch (error) {

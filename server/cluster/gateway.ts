@@ -35,11 +35,13 @@ const defaultApi = { host: '127.0.0.1', port: 6443 };
 
 export function runGateway(options: GatewayOptions): Promise<void> {
   const notifyReady = takeReadinessNotifier(process.env);
-  return runUntilSignal('gateway', options.data, async (life) => {
-    const served = await startGateway(options, life);
-    life.progress.say(`Gateway ${processName(options)} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
-    life.progress.say(`  API         ${served.url}\n  kubeconfig  ${served.kubeconfigPath}`);
-    if (served.notice !== undefined) life.progress.say(`\n${served.notice}`);
+  return runUntilSignal('gateway', options.data, async (context) => {
+    const served = await startGateway(options, context);
+    context.progress.say(
+      `Gateway ${processName(options)} of cluster ${options.cluster} is ready after ${sinceStart()}.`,
+    );
+    context.progress.say(`  API         ${served.url}\n  kubeconfig  ${served.kubeconfigPath}`);
+    if (served.notice !== undefined) context.progress.say(`\n${served.notice}`);
     notifyReady();
   });
 }
@@ -47,40 +49,40 @@ export function runGateway(options: GatewayOptions): Promise<void> {
 /** Resolves once the API is served, which requires a running host. */
 export async function startGateway(
   options: GatewayOptions,
-  life: ProcessContext & Pick<WiringPorts, 'plugIns'>,
+  context: ProcessContext & Pick<WiringPorts, 'plugIns'>,
 ): Promise<ServedApi> {
   const { range: requestedRange, range6: serviceRange6 } = parseServiceRangeFlag(options.serviceCidr) ?? {};
-  const controls = await loadAccessControls(options, life);
+  const controls = await loadAccessControls(options, context);
   const name = processName(options);
   const identity = { role: 'gateway', name } as const;
-  const nats = await openBus(options, identity, life);
-  life.cleanups.push(() => nats.close());
-  const chaos = options.allowChaos ? new ChaosServer(nats, identity, life) : undefined;
+  const nats = await openBus(options, identity, context);
+  context.cleanups.push(() => nats.close());
+  const chaos = options.allowChaos ? new ChaosServer(nats, identity, context) : undefined;
   const bus = chaos?.bus ?? nats;
-  const store = await openStore(options, { incarnation: name, readOnly: true }, life);
-  life.cleanups.push(() => store.close());
+  const store = await openStore(options, { incarnation: name, readOnly: true }, context);
+  context.cleanups.push(() => store.close());
   const { host, port } = options.api ?? defaultApi;
   const moreNames = options.apiserverCertExtraSans?.split(',').flatMap((name) => name.trim() || []);
-  const certificates = await loadGatewayCertificates(store, host, life, moreNames, options.certificateYears);
-  const serviceRange = await retryUntilAvailable(life, () => loadServiceRange(store, requestedRange));
-  await retryUntilAvailable(life, () => checkChaos(store, options));
+  const certificates = await loadGatewayCertificates(store, host, context, moreNames, options.certificateYears);
+  const serviceRange = await retryUntilAvailable(context, () => loadServiceRange(store, requestedRange));
+  await retryUntilAvailable(context, () => checkChaos(store, options));
   chaos?.openGateway();
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
-  const plugIns = [...(authorization?.plugIns ?? []), ...(life.plugIns ?? [])];
+  const plugIns = [...(authorization?.plugIns ?? []), ...(context.plugIns ?? [])];
   const { plugInChoice, auditedClient } = controls;
-  const ports = { ...life, bus, store, incarnation: name, plugIns, plugInChoice, auditedClient };
+  const ports = { ...context, bus, store, incarnation: name, plugIns, plugInChoice, auditedClient };
   const sharing = readerSharing(ports);
   const container = createContainer(ports, sharing);
-  life.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
+  context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const tokens = await openServiceAccountTokens(
     store,
     container.resolve(BoundObjectChecker),
-    life,
+    context,
     controls.tokenRules,
   );
   const { cluster } = options;
   const access = { tokens, certificates, authorization, controls };
   return container
     .resolve(ClusterGateway)
-    .start({ ...access, store, host, ports: [port], cluster, serviceRange, serviceRange6 }, life);
+    .start({ ...access, store, host, ports: [port], cluster, serviceRange, serviceRange6 }, context);
 }

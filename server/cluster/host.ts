@@ -60,16 +60,16 @@ export interface HostOptions
 export function runHost(options: HostOptions): Promise<void> {
   const notifyReady = takeReadinessNotifier(process.env);
   const scheduler = loadSchedulerConfiguration(options);
-  return runUntilSignal('host', options.data, async (life) => {
+  return runUntilSignal('host', options.data, async (context) => {
     const name = processName(options);
     const hosting = {
-      ...life,
+      ...context,
       plugInChoice: await loadPluginSelection(options),
       tokenRules: await loadTokenRules(options),
     };
-    const { auditedClient } = await loadAudit(options, life);
+    const { auditedClient } = await loadAudit(options, context);
     await startHostProcess(options, name, { ...hosting, auditedClient }, scheduler, false);
-    life.progress.say(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
+    context.progress.say(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
     notifyReady();
   });
 }
@@ -81,7 +81,7 @@ export function runHost(options: HostOptions): Promise<void> {
 export async function startHostProcess(
   options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & NodeGraceFlag & IngressProxyFlag & ServiceRangeFlag,
   name: string,
-  life: ProcessContext &
+  context: ProcessContext &
     Pick<WiringPorts, 'plugIns' | 'plugInChoice' | 'auditedClient'> & { readonly tokenRules?: TokenRules | undefined },
   scheduler: SchedulerConfiguration | undefined,
   isWatched: boolean,
@@ -93,34 +93,39 @@ export async function startHostProcess(
   ];
   const requestedRange = parseServiceRangeFlag(options.serviceCidr)?.range;
   const identity = { role: 'host', name } as const;
-  const nats = await openBus(options, identity, life);
-  life.cleanups.push(() => nats.close());
-  const chaos = options.allowChaos ? new ChaosServer(nats, identity, life) : undefined;
+  const nats = await openBus(options, identity, context);
+  context.cleanups.push(() => nats.close());
+  const chaos = options.allowChaos ? new ChaosServer(nats, identity, context) : undefined;
   const bus = chaos?.bus ?? nats;
-  const incarnation = formatIncarnation(name, Buffer.from(life.random.bytes(8)).toString('hex'));
-  const store = await openStore(options, { incarnation }, life);
-  life.cleanups.push(() => store.close());
-  await retryUntilAvailable(life, () => recordChaos(store, options));
-  const leases = await openLeases(options, life);
-  life.cleanups.push(() => leases.close());
-  await retryUntilAvailable(life, () => persistIngressProxySwitch(store, options.edge));
-  const rangeRequest = { store, requested: requestedRange, pods: podRanges?.cluster, progress: life.progress };
-  const serviceRange = await retryUntilAvailable(life, () => ensureServiceRange(rangeRequest));
-  const certificates = await ensureHostCertificates(store, life, options.certificateYears);
+  const incarnation = formatIncarnation(name, Buffer.from(context.random.bytes(8)).toString('hex'));
+  const store = await openStore(options, { incarnation }, context);
+  context.cleanups.push(() => store.close());
+  await retryUntilAvailable(context, () => recordChaos(store, options));
+  const leases = await openLeases(options, context);
+  context.cleanups.push(() => leases.close());
+  await retryUntilAvailable(context, () => persistIngressProxySwitch(store, options.edge));
+  const rangeRequest = { store, requested: requestedRange, pods: podRanges?.cluster, progress: context.progress };
+  const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
+  const certificates = await ensureHostCertificates(store, context, options.certificateYears);
   let { ca } = certificates;
-  const ports = { ...life, bus, store, incarnation };
+  const ports = { ...context, bus, store, incarnation };
   const sharing = hostSharing(ports, { host: name, leases, isWatched });
   const container = createContainer(ports, sharing);
-  life.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
+  context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const caches = container.resolve(TypeCaches);
-  const tokens = await openServiceAccountTokens(store, container.resolve(BoundObjectChecker), life, life.tokenRules);
+  const tokens = await openServiceAccountTokens(
+    store,
+    container.resolve(BoundObjectChecker),
+    context,
+    context.tokenRules,
+  );
   const clusterHost = await container.resolve(ClusterHostFactory).start(sharing, {
     get caCertificatePem() {
       return trustedPem(ca);
     },
     rangesSeed: firstPemOf(ca),
     tokens: podTokens(tokens, caches),
-    csrSigner: createCsrSigner(life, container.resolve(LiveViews), () => clientSigner(ca)),
+    csrSigner: createCsrSigner(context, container.resolve(LiveViews), () => clientSigner(ca)),
     frontProxy: container.resolve(CachedFrontProxy),
     scheduler,
     serviceRange,
@@ -133,13 +138,19 @@ export async function startHostProcess(
     return publishCa(next, clusterHost.running.controllers, container.resolve(ComponentClients).clientFor('gateway'));
   };
   // Gateways cannot write, so hosts renew.
-  followCertificates(certificates, life, changed, onCaChange(store, life));
+  followCertificates(certificates, context, changed, onCaChange(store, context));
   const resourceTypes = () => container.resolve(KindCatalog).stored.map(({ type }) => type);
-  const admin = new HostAdmin({ bus, clock: life.clock, host: clusterHost.running, resourceTypes, pid: process.pid });
+  const admin = new HostAdmin({
+    bus,
+    clock: context.clock,
+    host: clusterHost.running,
+    resourceTypes,
+    pid: process.pid,
+  });
   admin.start();
-  life.cleanups.push(() => admin.stop());
+  context.cleanups.push(() => admin.stop());
   chaos?.openHost(new AdminFaults(clusterHost.running));
-  life.cleanups.push(() => clusterHost.leave());
+  context.cleanups.push(() => clusterHost.leave());
   return {
     bus,
     caches,

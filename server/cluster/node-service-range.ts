@@ -57,9 +57,9 @@ export async function warnIfServiceRangeChanged(
 
 async function requestUntilAnswered(link: Link, { clock, progress }: Dependencies): Promise<string> {
   let isReported = false;
-  const backOff = new BackOff(PAUSE_MS.first, PAUSE_MS.max);
+  const backoff = new BackOff(PAUSE_MS.first, PAUSE_MS.max);
   for (;;) {
-    const pauseMs = backOff.next();
+    const pauseMs = backoff.next();
     try {
       return await requestServiceRange(link);
     } catch (error) {

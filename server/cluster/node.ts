@@ -31,34 +31,34 @@ export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistra
 
 export function runNode(options: NodeOptions): Promise<void> {
   const notifyReady = takeReadinessNotifier(process.env);
-  return runUntilSignal('node', options.data, async (life) => {
+  return runUntilSignal('node', options.data, async (context) => {
     const name = processName(options);
-    const machineOptions = await resolveMachineOptions(options, life.dataFolder, life.progress);
+    const machineOptions = await resolveMachineOptions(options, context.dataFolder, context.progress);
     nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
     // `troupe down` finds this agent by the ID and the run file.
     const network = resolveNetworkSwitch(
-      life.dataFolder,
+      context.dataFolder,
       options.network,
-      knownClusterId(life.dataFolder) === undefined,
+      knownClusterId(context.dataFolder) === undefined,
     );
-    const clusterId = ensureAgentId(life.dataFolder, options.cluster, life.random);
-    writeRunFile(life.dataFolder, { url: options.bus, runtime: machineOptions.runtime });
-    persistMachine(life.dataFolder, machineOptions);
-    life.cleanups.push(() => removeRunFile(life.dataFolder));
+    const clusterId = ensureAgentId(context.dataFolder, options.cluster, context.random);
+    writeRunFile(context.dataFolder, { url: options.bus, runtime: machineOptions.runtime });
+    persistMachine(context.dataFolder, machineOptions);
+    context.cleanups.push(() => removeRunFile(context.dataFolder));
     const identity = { role: 'agent', name } as const;
     const lazyBus = new DeferredBus();
-    const connecting = openBus(options, identity, life).then((nats) => {
-      life.cleanups.unshift(() => nats.close());
-      const chaos = options.allowChaos ? new ChaosServer(nats, identity, life) : undefined;
+    const connecting = openBus(options, identity, context).then((nats) => {
+      context.cleanups.unshift(() => nats.close());
+      const chaos = options.allowChaos ? new ChaosServer(nats, identity, context) : undefined;
       lazyBus.attach(chaos?.bus ?? nats);
       return chaos;
     });
-    await waitBrieflyForBus(connecting, life);
+    await waitBrieflyForBus(connecting, context);
     // Simulated pods make no connections, so simulated nodes do not wait for the Service CIDR.
-    const link = machineOptions.runtime === 'docker' ? new UpLink(lazyBus, name, life.random) : undefined;
-    const serviceRange = link ? await resolveServiceRange(link, connecting, life) : DEFAULT_SERVICE_RANGE;
+    const link = machineOptions.runtime === 'docker' ? new UpLink(lazyBus, name, context.random) : undefined;
+    const serviceRange = link ? await resolveServiceRange(link, connecting, context) : DEFAULT_SERVICE_RANGE;
     const machine = await startMachine(machineOptions, {
-      ...life,
+      ...context,
       bus: lazyBus,
       name,
       clusterId,
@@ -67,13 +67,13 @@ export function runNode(options: NodeOptions): Promise<void> {
       isMultiNode: true,
       registration: { labels: options.nodeLabels, taints: options.nodeTaints },
     });
-    life.cleanups.push(() => machine.stop());
+    context.cleanups.push(() => machine.stop());
     (await connecting)?.openAgent(machine.nodeNames);
     await machine.registered;
-    if (link) void warnIfServiceRangeChanged(link, serviceRange, life);
+    if (link) void warnIfServiceRangeChanged(link, serviceRange, context);
     const nodes =
       machine.nodeNames.length === 1 ? `Node ${machine.nodeNames[0]}` : `${machine.nodeNames.length} simulated nodes`;
-    life.progress.say(`${nodes} of cluster ${options.cluster} ready after ${sinceStart()}.`);
+    context.progress.say(`${nodes} of cluster ${options.cluster} ready after ${sinceStart()}.`);
     notifyReady();
   });
 }

@@ -18,20 +18,20 @@ export function createProcessContext(role: string, data: string): { life: Proces
   const dataFolder = path.resolve(data);
   createDataDirectory(dataFolder);
   const ports = processPorts(fileLogger(path.join(dataFolder, `${role}.log`)), new Progress());
-  const ends: Cleanups = [];
+  const cleanups: Cleanups = [];
   const keepAlive = setInterval(() => {}, keepAliveMs); // Nothing else holds the event loop open while waiting.
   const end = async () => {
-    await runCleanups(ends);
+    await runCleanups(cleanups);
     clearInterval(keepAlive);
   };
-  return { life: { ...ports, dataFolder, cleanups: ends }, end };
+  return { life: { ...ports, dataFolder, cleanups }, end };
 }
 
 /** Runs `command` and keeps running until a signal arrives. If `command` throws, shuts down first and then rethrows. */
 export async function runUntilSignal(
   role: string,
   data: string,
-  command: (life: ProcessContext) => Promise<void>,
+  command: (context: ProcessContext) => Promise<void>,
 ): Promise<void> {
   const { life, end } = createProcessContext(role, data);
   life.logger.info({ version: release.version, format: release.format }, `starting ${role}`);

@@ -40,12 +40,12 @@ export interface ServiceRangeOptions {
  * Call this before the CA is created. Idempotent, and safe on several hosts at once. Throws if the requested CIDR
  * cannot be used.
  */
-export async function ensureServiceRange({ store, ...parts }: ServiceRangeOptions): Promise<string> {
+export async function ensureServiceRange({ store, ...options }: ServiceRangeOptions): Promise<string> {
   if (!(await isInitialized(store))) {
     const { chooseServiceRange } = await import('./choose-service-range.js');
-    await store.keepRecord(RECORD, Buffer.from(await chooseServiceRange(parts)));
+    await store.keepRecord(RECORD, Buffer.from(await chooseServiceRange(options)));
   }
-  return loadServiceRange(store, parts.requested);
+  return loadServiceRange(store, options.requested);
 }
 
 /**

@@ -84,22 +84,25 @@ export interface EmbeddedCluster {
 /** Throws StoreUnusableError or ListenError, after stopping whatever was started. */
 export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
   const { dataFolder, logger, progress } = options;
-  const life: ProcessContext = { ...processPorts(logger, progress), dataFolder, cleanups: [] };
-  const stop = () => runCleanups(life.cleanups);
+  const context: ProcessContext = { ...processPorts(logger, progress), dataFolder, cleanups: [] };
+  const stop = () => runCleanups(context.cleanups);
   try {
-    return { ...(await startComponents(options, life)), stop };
+    return { ...(await startComponents(options, context)), stop };
   } catch (error) {
     await stop();
     throw error;
   }
 }
 
-async function startComponents(options: EmbeddedOptions, life: ProcessContext): Promise<Omit<EmbeddedCluster, 'stop'>> {
-  const { clock, random, cleanups } = life;
+async function startComponents(
+  options: EmbeddedOptions,
+  context: ProcessContext,
+): Promise<Omit<EmbeddedCluster, 'stop'>> {
+  const { clock, random, cleanups } = context;
   const { apiHost: host, apiPorts: ports, scheduler } = options;
-  const controls = await loadAccessControls(options.access ?? {}, life);
+  const controls = await loadAccessControls(options.access ?? {}, context);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
-  const store = await openStore(options, life, incarnation);
+  const store = await openStore(options, context, incarnation);
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
   await persistIngressProxySwitch(store, options.edge);
   const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};
@@ -111,9 +114,9 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
   const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
   const { plugInChoice, auditedClient } = controls;
   const writing = { plugIns, plugInChoice, auditedClient };
-  const container = createContainer({ ...life, bus, store, incarnation, ...writing });
+  const container = createContainer({ ...context, bus, store, incarnation, ...writing });
   const controlPlane = container.resolve(ControlPlane);
-  await startControlPlane(controlPlane, life);
+  await startControlPlane(controlPlane, context);
   const { caches } = controlPlane;
   const tokens = await ServiceAccountTokens.open(
     store,
@@ -133,7 +136,7 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
     caCertificatePem: certificates.ca.certificatePem,
     rangesSeed: certificates.ca.firstPem,
     tokens: podTokens(tokens, caches),
-    csrSigner: createCsrSigner(life, container.resolve(LiveViews), () => certificates.ca),
+    csrSigner: createCsrSigner(context, container.resolve(LiveViews), () => certificates.ca),
     frontProxy: container.resolve(CachedFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,
@@ -141,8 +144,8 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
     serviceRange,
   };
   await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
-  const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), life.dataFolder);
-  const network = resolveNetworkSwitch(life.dataFolder, options.network, isNew);
+  const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), context.dataFolder);
+  const network = resolveNetworkSwitch(context.dataFolder, options.network, isNew);
   const storedOf = (type: string) => async () => (await caches.of(type)).list().map(({ key }) => key);
   const stored = storedOf('networkpolicies.networking.k8s.io');
   const policies = await resolvePolicyEnforcement({
@@ -152,15 +155,15 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
     progress: options.progress,
   });
   await warnAboutUnservedIngresses(store, storedOf('ingresses.networking.k8s.io'), options.progress);
-  const openPort = createKubeletPortOpener(served.server, life.logger);
+  const openPort = createKubeletPortOpener(served.server, context.logger);
   // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
   const openPodsApi = authorization?.isEnforced
-    ? createPodsApiOpener(served.server, life.logger, (listener) =>
+    ? createPodsApiOpener(served.server, context.logger, (listener) =>
         publishPodListener(served, listener, ensureCertificates),
       )
     : undefined;
   const edge = { host, isOff: await isIngressProxyOff(store) };
-  const place = {
+  const location = {
     clusterId,
     serviceRange,
     openPort,
@@ -171,23 +174,23 @@ async function startComponents(options: EmbeddedOptions, life: ProcessContext): 
     policies,
     edge,
   };
-  const machine = await startMachine(options.machine, { ...life, bus, ...place });
+  const machine = await startMachine(options.machine, { ...context, bus, ...location });
   cleanups.push(() => machine.stop());
   await deleteStaleSimulatedNodes(controlPlane, machine.nodeNames);
-  ensureDefaults(life, ensure, authorization, serviceRange);
+  ensureDefaults(context, ensure, authorization, serviceRange);
   const startControllers = async () => {
     const { ClusterControllers } = await import('../wiring/cluster-controllers.js');
     const shards = container.resolve(ClusterControllers).shards(facts);
     await controlPlane.control(shards.flatMap(({ create }) => create()));
   };
   // The controllers are a fifth of the server's code, so they are loaded after the cluster has reported ready.
-  life.turn.afterThisTurn(() => void startControllers().catch(options.onFatal));
-  const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, life, whenInvalid(life));
+  context.turn.afterThisTurn(() => void startControllers().catch(options.onFatal));
+  const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
   const notice = openAccessWarning(authorization);
   return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
 }
 
-const storeDirectory = (dataFolder: string): string => path.join(dataFolder, 'store');
+const storeDirectory = (dataDirectory: string): string => path.join(dataDirectory, 'store');
 
 async function openStore(
   options: EmbeddedOptions,
@@ -225,11 +228,11 @@ async function startControlPlane(controlPlane: ControlPlane, { dataFolder, clean
  * Generates the ID on the first start. It is also written to a file, so that `troupe down` can find the cluster's
  * containers without opening the store.
  */
-async function ensureClusterId(store: LmdbStore, fresh: string, dataFolder: string) {
+async function ensureClusterId(store: LmdbStore, fresh: string, dataDirectory: string) {
   const storedId = await store.getRecord('cluster/id');
   const id = storedId ? Buffer.from(storedId).toString() : fresh;
   if (!storedId) await store.putRecord('cluster/id', Buffer.from(id));
-  writeFileAtomicSync(path.join(dataFolder, 'cluster-id'), `${id}\n`, 0o644);
+  writeFileAtomicSync(path.join(dataDirectory, 'cluster-id'), `${id}\n`, 0o644);
   return { clusterId: id, isNew: !storedId };
 }
 

@@ -38,23 +38,23 @@ export class DockerCleanup {
    * the ID that finds them.
    */
   async remove(mustAnswer: boolean, kills: boolean): Promise<void> {
-    const [clusterId, kept] = [knownClusterId(this.dataFolder), readPersistedMachine(this.dataFolder)];
+    const [clusterId, persisted] = [knownClusterId(this.dataFolder), readPersistedMachine(this.dataFolder)];
     // Agents of real nodes write agent.json. Older versions left no other record of the runtime.
-    const hadNone = kept && !kept.docker && !existsSync(path.join(this.dataFolder, 'agent.json'));
+    const hadNone = persisted && !persisted.docker && !existsSync(path.join(this.dataFolder, 'agent.json'));
     if (!clusterId || hadNone) return;
     const twin = findRunningOriginal(this.dataFolder);
     if (twin !== undefined)
       return this.progress.say(
         `Left the containers running: they belong to ${displayPath(twin)}, of which this directory is a copy.`,
       );
-    const docker = kept?.docker ?? resolveDockerAddress();
-    const why = await findEngineProblem(docker);
-    if (why === undefined) return this.#removeFrom(docker, clusterId, kills);
-    if (kept && mustAnswer)
+    const docker = persisted?.docker ?? resolveDockerAddress();
+    const reason = await findEngineProblem(docker);
+    if (reason === undefined) return this.#removeFrom(docker, clusterId, kills);
+    if (persisted && mustAnswer)
       throw new Error(
-        `${why}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
+        `${reason}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
       );
-    this.progress.say(`Skipped removing containers: ${why}.`);
+    this.progress.say(`Skipped removing containers: ${reason}.`);
   }
 
   close(): void {

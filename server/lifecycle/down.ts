@@ -38,72 +38,73 @@ export async function down(options: DownOptions): Promise<void> {
 
 /** Like `down`, for use by other commands: returns the summary instead of printing it. */
 export async function takeDown({ data, purge, keepPods, yes }: DownOptions, progress: Progress): Promise<string> {
-  const dataFolder = path.resolve(data);
-  const shown = displayPath(dataFolder);
-  if (existsSync(dataFolder)) assertWritable(dataFolder);
-  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isClusterFile)) return `No cluster found in ${shown}.`;
-  if (!isDataDirectory(dataFolder)) throw new Error(`${shown} is not a Troupe data directory; nothing was changed`);
-  if (purge && isWithin(process.cwd(), dataFolder))
+  const dataDirectory = path.resolve(data);
+  const shown = displayPath(dataDirectory);
+  if (existsSync(dataDirectory)) assertWritable(dataDirectory);
+  if (!existsSync(dataDirectory) || !readdirSync(dataDirectory).some(isClusterFile))
+    return `No cluster found in ${shown}.`;
+  if (!isDataDirectory(dataDirectory)) throw new Error(`${shown} is not a Troupe data directory; nothing was changed`);
+  if (purge && isWithin(process.cwd(), dataDirectory))
     throw new Error(`cannot delete ${shown} while it contains the working directory; nothing was changed`);
-  const running = runningCluster(dataFolder);
-  const claims = purge ? claimsWithVolumes(dataFolder) : [];
+  const running = runningCluster(dataDirectory);
+  const claims = purge ? claimsWithVolumes(dataDirectory) : [];
   if (claims.length > 0)
     progress.say(`The data directory holds the volumes of these PersistentVolumeClaims: ${shortList(claims)}.`);
-  if (running && purge && !yes && !(await confirmPurge(running, dataFolder))) return 'Nothing was changed.';
+  if (running && purge && !yes && !(await confirmPurge(running, dataDirectory))) return 'Nothing was changed.';
   if (!running && claims.length > 0 && !yes && isInteractive() && !(await confirm('Delete them too?', false)))
     return 'Nothing was changed.';
-  if (running) await progress.step(`Stopping Troupe (process ${running.pid})`, () => stop(running, dataFolder));
-  removeRunFile(dataFolder);
+  if (running) await progress.step(`Stopping Troupe (process ${running.pid})`, () => stop(running, dataDirectory));
+  removeRunFile(dataDirectory);
   if (keepPods)
-    return `Pods keep running. \`${commandLine('up', dataFlag(dataFolder))}\` manages them again, with the same or different flags.`;
-  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(dataFolder);
-  const cleanup = new DockerCleanup(dataFolder, progress);
+    return `Pods keep running. \`${commandLine('up', dataFlag(dataDirectory))}\` manages them again, with the same or different flags.`;
+  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(dataDirectory);
+  const cleanup = new DockerCleanup(dataDirectory, progress);
   await cleanup.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
   try {
-    await cleanup.asRoot({ kind: 'unmount', path: path.join(dataFolder, 'pods') });
-    await cleanUpKubeletDirectory(dataFolder, purge);
+    await cleanup.asRoot({ kind: 'unmount', path: path.join(dataDirectory, 'pods') });
+    await cleanUpKubeletDirectory(dataDirectory, purge);
     if (purge)
       await (await import('./kubeconfig-removal.js')).removeAndReport(
-        path.join(dataFolder, 'admin.kubeconfig'),
+        path.join(dataDirectory, 'admin.kubeconfig'),
         progress,
       );
-    return purge ? await deleteState(dataFolder, cleanup.asRoot) : describeKeptData(dataFolder);
+    return purge ? await deleteState(dataDirectory, cleanup.asRoot) : describeKeptData(dataDirectory);
   } finally {
     cleanup.close();
   }
 }
 
 /** Only a cluster run by root has files in the kubelet directory. */
-async function cleanUpKubeletDirectory(dataFolder: string, purge: boolean | undefined): Promise<void> {
+async function cleanUpKubeletDirectory(dataDirectory: string, purge: boolean | undefined): Promise<void> {
   if (process.geteuid?.() !== 0) return;
   const { removePodDirectories } = await import('../../node-agent/volumes/csi/kubelet-pod-directories.js');
   const { kubeletDirectory, releaseKubeletDirectory } = await import(
     '../../node-agent/volumes/csi/kubelet-directory.js'
   );
-  await removePodDirectories(kubeletDirectory, dataFolder);
-  if (purge) await releaseKubeletDirectory(kubeletDirectory, dataFolder);
+  await removePodDirectories(kubeletDirectory, dataDirectory);
+  if (purge) await releaseKubeletDirectory(kubeletDirectory, dataDirectory);
 }
 
 /** Asks for confirmation. Throws in a non-interactive session. */
-async function confirmPurge({ pid, url }: RunFile, dataFolder: string): Promise<boolean> {
-  const cluster = `cluster in ${displayPath(dataFolder)} is running (process ${pid}, ${url})`;
+async function confirmPurge({ pid, url }: RunFile, dataDirectory: string): Promise<boolean> {
+  const cluster = `cluster in ${displayPath(dataDirectory)} is running (process ${pid}, ${url})`;
   if (isInteractive()) return confirm(`The ${cluster}. Stop it and delete its data?`, false);
-  const stopping = commandLine('down', dataFlag(dataFolder));
+  const stopping = commandLine('down', dataFlag(dataDirectory));
   throw new Error(`the ${cluster}: stop it first (${stopping}), or add --yes; nothing was changed`);
 }
 
-function describeKeptData(dataFolder: string): string {
-  const ofCluster = dataFlag(dataFolder);
+function describeKeptData(dataDirectory: string): string {
+  const ofCluster = dataFlag(dataDirectory);
   const [again, purge] = [commandLine('up', ofCluster), commandLine('down', [...ofCluster, '--purge'])];
-  return `The data is kept in ${displayPath(dataFolder)}: \`${again}\` starts the cluster again, \`${purge}\` deletes it.`;
+  return `The data is kept in ${displayPath(dataDirectory)}: \`${again}\` starts the cluster again, \`${purge}\` deletes it.`;
 }
 
 /** Returns a summary for the user. */
-async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string> {
-  const names = readdirSync(dataFolder);
-  const own = deletionOrder(names).map((name) => path.join(dataFolder, name));
+async function deleteState(dataDirectory: string, asRoot: RootWork): Promise<string> {
+  const names = readdirSync(dataDirectory);
+  const own = deletionOrder(names).map((name) => path.join(dataDirectory, name));
   // The store holds the cluster's keys, so it is emptied even if it is a mount point or a link to another disk.
-  const store = path.join(dataFolder, 'store');
+  const store = path.join(dataDirectory, 'store');
   const isStoreElsewhere =
     existsSync(store) && (lstatSync(store).isSymbolicLink() || isMountPoint(realpathSync(store)));
   if (isStoreElsewhere) own.splice(own.indexOf(store), 1);
@@ -113,16 +114,16 @@ async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string
   for (const file of own) await asRoot({ kind: 'remove', path: file });
   const others = names.filter((name) => !isClusterFile(name) && name !== LOST_AND_FOUND);
   if (others.length > 0)
-    return `Deleted the cluster. Kept unrelated files in ${displayPath(dataFolder)}: ${others.join(', ')}.`;
-  return tryRemoveDirectory(dataFolder)
-    ? `Deleted ${displayPath(dataFolder)}.`
-    : `Deleted the cluster in ${displayPath(dataFolder)}.`;
+    return `Deleted the cluster. Kept unrelated files in ${displayPath(dataDirectory)}: ${others.join(', ')}.`;
+  return tryRemoveDirectory(dataDirectory)
+    ? `Deleted ${displayPath(dataDirectory)}.`
+    : `Deleted the cluster in ${displayPath(dataDirectory)}.`;
 }
 
 /** Returns false if the directory cannot be removed, because it is a mount point or its parent is not writable. */
-function tryRemoveDirectory(folder: string): boolean {
+function tryRemoveDirectory(directory: string): boolean {
   try {
-    rmdirSync(folder);
+    rmdirSync(directory);
     return true;
   } catch {
     return false;
@@ -140,14 +141,14 @@ const listedMax = 20;
 const shortList = (names: readonly string[]): string =>
   [...names.slice(0, listedMax), ...(names.length > listedMax ? ['…'] : [])].join(', ');
 
-function isWithin(folder: string, outer: string): boolean {
-  return folder === outer || folder.startsWith(outer.endsWith('/') ? outer : `${outer}/`);
+function isWithin(directory: string, outer: string): boolean {
+  return directory === outer || directory.startsWith(outer.endsWith('/') ? outer : `${outer}/`);
 }
 
 /** Sends SIGTERM, then SIGKILL after the deadline. Acknowledged writes are on disk either way. */
-async function stop({ pid }: RunFile, dataFolder: string): Promise<void> {
+async function stop({ pid }: RunFile, dataDirectory: string): Promise<void> {
   process.kill(pid, 'SIGTERM');
-  for (let waitedMs = 0; runningCluster(dataFolder); waitedMs += stopPollMs) {
+  for (let waitedMs = 0; runningCluster(dataDirectory); waitedMs += stopPollMs) {
     if (waitedMs === stopDeadlineMs) process.kill(pid, 'SIGKILL');
     if (waitedMs > stopDeadlineMs * 2) throw new Error(`process ${pid} did not exit, even after SIGKILL`);
     await pause(stopPollMs);

@@ -97,11 +97,11 @@ function freeName(source: Document, target: Document): string {
 function put(section: Section, name: string, source: Document, target: Document): void {
   const part = sections[section];
   const given = source.getIn([section, 0]);
-  const there = entry(target, section, name);
+  const existing = entry(target, section, name);
   if (!isMap(given)) return;
-  if (there) {
+  if (existing) {
     const fields = given.get(part);
-    if (isMap(fields)) for (const { key, value } of fields.items) there.setIn([part, String(key)], value);
+    if (isMap(fields)) for (const { key, value } of fields.items) existing.setIn([part, String(key)], value);
     return;
   }
   given.set('name', name);

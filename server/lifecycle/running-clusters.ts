@@ -16,8 +16,8 @@ const defaultDataDirectory = './.troupe';
 
 /** Sorted by data directory. Empty on systems without /proc. */
 export function runningClusters(processes = '/proc'): RunningCluster[] {
-  const folders = new Set(pidsIn(processes).flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))));
-  return [...folders].toSorted().flatMap((folder) => {
+  const directories = new Set(pidsIn(processes).flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))));
+  return [...directories].toSorted().flatMap((folder) => {
     const run = runningCluster(folder);
     return run ? [{ folder, run, since: statSync(path.join(folder, 'run.json')).mtime }] : [];
   });

@@ -7,10 +7,10 @@ import { knownClusterId } from '../node/cluster-id.js';
 import { runningClusters } from './running-clusters.js';
 
 /** Returns the data directory of another running cluster with the same ID and the docker runtime. */
-export function findRunningOriginal(dataFolder: string): string | undefined {
-  const clusterId = knownClusterId(dataFolder);
+export function findRunningOriginal(dataDirectory: string): string | undefined {
+  const clusterId = knownClusterId(dataDirectory);
   if (clusterId === undefined) return undefined;
-  const own = realpathSync(dataFolder);
+  const own = realpathSync(dataDirectory);
   const twin = runningClusters().find(
     ({ folder, run }) =>
       run.runtime === 'docker' && knownClusterId(folder) === clusterId && realpathSync(folder) !== own,

@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 /** Returns the cluster ID, or undefined if no cluster has run in this data directory. */
-export function knownClusterId(dataFolder: string): string | undefined {
+export function knownClusterId(dataDirectory: string): string | undefined {
   try {
-    return readFileSync(path.join(dataFolder, 'cluster-id'), 'utf8').trim() || undefined;
+    return readFileSync(path.join(dataDirectory, 'cluster-id'), 'utf8').trim() || undefined;
   } catch {
     return undefined;
   }

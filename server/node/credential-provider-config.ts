@@ -12,8 +12,8 @@ const PROTOCOLS = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `credentialprov
 const FIELDS = ['name', 'matchImages', 'defaultCacheDuration', 'apiVersion', 'args', 'env', 'tokenAttributes'];
 
 /** Throws an Error with one line per problem. */
-export function readCredentialProviders(file?: string, folder?: string): readonly CredentialProvider[] {
-  if (file === undefined || folder === undefined)
+export function readCredentialProviders(file?: string, directory?: string): readonly CredentialProvider[] {
+  if (file === undefined || directory === undefined)
     throw new Error(`${FLAG} and --image-credential-provider-bin-dir must be used together`);
   const reader = new FieldReader();
   const fields = reader.fields(documentIn(file), '', ['apiVersion', 'kind', 'providers']);
@@ -21,7 +21,7 @@ export function readCredentialProviders(file?: string, folder?: string): readonl
     reader.report('the file must have "apiVersion: kubelet.config.k8s.io/v1" and "kind: CredentialProviderConfig"');
   const listed = reader.list(fields['providers'], 'providers');
   if (listed.length === 0) reader.reject(required('providers', 'at least 1 item in plugins is required'));
-  const providers = listed.map((one, i) => readProvider(reader, one, `providers[${i}]`, folder));
+  const providers = listed.map((one, i) => readProvider(reader, one, `providers[${i}]`, directory));
   if (reader.problems.length > 0) throw new Error(`${FLAG} ${file}: ${reader.problems.join('\n  ')}`);
   return providers;
 }
@@ -34,13 +34,13 @@ function documentIn(file: string): unknown {
   }
 }
 
-function readProvider(reader: FieldReader, value: unknown, at: string, folder: string): CredentialProvider {
+function readProvider(reader: FieldReader, value: unknown, at: string, directory: string): CredentialProvider {
   const fields = reader.fields(value, at, FIELDS);
   const text = (name: string) => reader.text(fields[name], `${at}.${name}`);
   const [name, apiVersion, duration] = [text('name'), text('apiVersion'), text('defaultCacheDuration')];
-  const program = path.resolve(folder, name);
+  const program = path.resolve(directory, name);
   if (/^\.*$|\//.test(name) || !existsSync(program))
-    reader.reject(invalid(`${at}.name`, name, `must be the name of an executable in ${folder}`));
+    reader.reject(invalid(`${at}.name`, name, `must be the name of an executable in ${directory}`));
   if (!PROTOCOLS.includes(apiVersion)) reader.reject(notSupported(`${at}.apiVersion`, apiVersion, PROTOCOLS));
   const cacheMs = Number(parseDuration(duration)?.nanos ?? -1) / 1e6;
   if (cacheMs < 0) reader.reject(invalid(`${at}.defaultCacheDuration`, duration, 'must be a duration, such as 12h'));

@@ -41,10 +41,10 @@ export function createDataDirectory(directory: string): boolean {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isFile = code === 'EEXIST' || code === 'ENOTDIR';
-    const why = isFile
+    const reason = isFile
       ? 'the path, or one of its parents, is a file'
       : `${message}. Choose another directory with --data`;
-    throw new Error(`failed to create data directory ${displayPath(directory)}: ${why}`);
+    throw new Error(`failed to create data directory ${displayPath(directory)}: ${reason}`);
   }
   assertWritable(directory);
   return false;

@@ -26,12 +26,12 @@ const defaultContext = 'default';
 const [plainPort, tlsPort] = [2375, 2376];
 
 /**
- * `kept` is the engine that already has the cluster's containers; only DOCKER_HOST or DOCKER_CONTEXT override it.
+ * `persisted` is the engine that already has the cluster's containers; only DOCKER_HOST or DOCKER_CONTEXT override it.
  * Throws a one-line Error for invalid settings.
  */
-export function resolveDockerAddress(kept?: DockerAddress, settings = dockerSettings()): DockerAddress {
+export function resolveDockerAddress(persisted?: DockerAddress, settings = dockerSettings()): DockerAddress {
   if (settings.host) return addressOf(settings.host, settings.tlsVerify ? certificatesOf(settings) : undefined);
-  if (kept && !settings.context) return kept;
+  if (persisted && !settings.context) return persisted;
   const context = settings.context || contextInUse(settings.configFolder);
   if (context && context !== defaultContext) return contextAddress(settings.configFolder, context);
   return { socketPath: settings.sockets.find((socket) => existsSync(socket)) ?? systemSocket };
@@ -44,7 +44,7 @@ export const registryCredentialFiles = (): string[] => [
 ];
 
 function dockerSettings(): DockerSettings {
-  const runtimeFolder = process.env['XDG_RUNTIME_DIR'];
+  const runtimeDirectory = process.env['XDG_RUNTIME_DIR'];
   return {
     host: process.env['DOCKER_HOST'],
     context: process.env['DOCKER_CONTEXT'],
@@ -53,7 +53,7 @@ function dockerSettings(): DockerSettings {
     configFolder: process.env['DOCKER_CONFIG'] || path.join(homedir(), '.docker'),
     sockets: [
       systemSocket,
-      ...(runtimeFolder ? [path.join(runtimeFolder, 'docker.sock')] : []), // Rootless Docker.
+      ...(runtimeDirectory ? [path.join(runtimeDirectory, 'docker.sock')] : []), // Rootless Docker.
       path.join(homedir(), '.docker', 'run', 'docker.sock'), // Docker Desktop.
     ],
   };
@@ -63,8 +63,8 @@ const certificatesOf = ({ certificates, configFolder }: DockerSettings): string 
 
 function addressOf(host: string, certificates: string | undefined): DockerAddress {
   if (host.startsWith('unix://')) return { socketPath: host.slice('unix://'.length) || systemSocket };
-  const [, scheme = 'tcp', place = ''] = /^(?:([\w+.-]+):\/\/)?(.*)$/.exec(host) ?? [];
-  const url = URL.parse(`tcp://${place}`);
+  const [, scheme = 'tcp', address = ''] = /^(?:([\w+.-]+):\/\/)?(.*)$/.exec(host) ?? [];
+  const url = URL.parse(`tcp://${address}`);
   if (!url?.hostname || !['tcp', 'http', 'https'].includes(scheme))
     throw new Error(
       `unsupported Docker host ${host}: use unix:///PATH or tcp://HOST:PORT, for an engine on this machine`,
@@ -77,20 +77,20 @@ function addressOf(host: string, certificates: string | undefined): DockerAddres
 }
 
 /** Reads the context selected by `docker context use`. */
-function contextInUse(configFolder: string): string | undefined {
-  const file = path.join(configFolder, 'config.json');
+function contextInUse(configDirectory: string): string | undefined {
+  const file = path.join(configDirectory, 'config.json');
   if (!existsSync(file)) return undefined;
   const { currentContext }: { currentContext?: string } = readJson(file);
   return currentContext;
 }
 
 /** Docker stores each context in a directory named after the SHA-256 of its name. */
-function contextAddress(configFolder: string, name: string): DockerAddress {
+function contextAddress(configDirectory: string, name: string): DockerAddress {
   const id = createHash('sha256').update(name).digest('hex');
-  const file = path.join(configFolder, 'contexts', 'meta', id, 'meta.json');
+  const file = path.join(configDirectory, 'contexts', 'meta', id, 'meta.json');
   if (!existsSync(file)) throw new Error(`Docker context ${JSON.stringify(name)} not found: see docker context ls`);
   const { Endpoints }: { Endpoints?: { docker?: { Host?: string } } } = readJson(file);
-  const certificates = path.join(configFolder, 'contexts', 'tls', id, 'docker');
+  const certificates = path.join(configDirectory, 'contexts', 'tls', id, 'docker');
   return addressOf(Endpoints?.docker?.Host ?? '', existsSync(certificates) ? certificates : undefined);
 }
 

@@ -52,12 +52,12 @@ export async function ensureEngine(
   const isOurs = 'socketPath' in docker && docker.socketPath.replace(/^\/run\//, '/var/run/') === systemSocket;
   if (!isOurs || process.platform !== 'linux') return { kind: 'absent', why };
   if (process.getuid?.() !== 0) return { kind: 'absent', why: withoutRoot(why) };
-  const whyMissing = await installEngine(options);
-  return whyMissing === undefined ? startDaemon(docker, options) : { kind: 'absent', why: whyMissing };
+  const missingReason = await installEngine(options);
+  return missingReason === undefined ? startDaemon(docker, options) : { kind: 'absent', why: missingReason };
 }
 
-const withoutRoot = (why: string): string =>
-  why.startsWith('no ') ? `${why}, and only root can install or start one` : why;
+const withoutRoot = (reason: string): string =>
+  reason.startsWith('no ') ? `${reason}, and only root can install or start one` : reason;
 
 /**
  * Installs the Debian packages if the user agrees, but starts nothing. Returns why dockerd is still missing, or
@@ -69,13 +69,13 @@ export async function installEngine({
   has = onPath,
 }: InstallOptions): Promise<string | undefined> {
   if (has('dockerd')) return undefined;
-  const why = 'dockerd is not installed';
-  if (!has('apt-get')) return why;
-  if (!assumeYes && !isInteractive()) return `${why} (pass --yes to install Debian's docker.io)`;
+  const reason = 'dockerd is not installed';
+  if (!has('apt-get')) return reason;
+  if (!assumeYes && !isInteractive()) return `${reason} (pass --yes to install Debian's docker.io)`;
   const question = "No Docker Engine is installed. Install Debian's docker.io with apt-get?";
-  if (!assumeYes && !(await confirm(question, true))) return why;
+  if (!assumeYes && !(await confirm(question, true))) return reason;
   await installDebianPackages(enginePackages, progress);
-  return has('dockerd') ? undefined : why;
+  return has('dockerd') ? undefined : reason;
 }
 
 async function startDaemon(
@@ -123,21 +123,21 @@ export async function findEngineProblem(docker: DockerAddress): Promise<string |
 
 /** Distinguishes a missing permission from a missing engine. */
 function describePingError(docker: DockerAddress, { code, message }: NodeJS.ErrnoException): string {
-  const place = dockerHostOf(docker);
+  const dockerHost = dockerHostOf(docker);
   if (code === 'EACCES')
-    return `permission denied for the Docker Engine at ${place}: add this user to the docker group (as root: usermod -aG docker USER), then log in again`;
+    return `permission denied for the Docker Engine at ${dockerHost}: add this user to the docker group (as root: usermod -aG docker USER), then log in again`;
   const isPlain = code === undefined || ['ENOENT', 'ECONNREFUSED', 'ECONNRESET'].includes(code);
-  return `no Docker Engine is reachable at ${place}${isPlain ? '' : ` (${message})`}`;
+  return `no Docker Engine is reachable at ${dockerHost}${isPlain ? '' : ` (${message})`}`;
 }
 
 export const onPath = (program: string): boolean => findExecutable(program) !== undefined;
 
 /** Returns an executable's absolute path. Skips node_modules/.bin, where `nft` is an unrelated JavaScript tool. */
 export function findExecutable(program: string): string | undefined {
-  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
+  const directories = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
     .split(':')
     .filter((one) => !one.endsWith('/node_modules/.bin'));
-  return folders.map((folder) => path.resolve(folder, program)).find((file) => existsSync(file));
+  return directories.map((directory) => path.resolve(directory, program)).find((file) => existsSync(file));
 }
 
 function pause(ms: number): Promise<void> {

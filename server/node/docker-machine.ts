@@ -211,8 +211,8 @@ async function publishedVolumes({ dataFolder, logger }: MachineDependencies): Pr
 
 /** Creates the tunnel through which pods reach the API on a machine that has no gateway. */
 async function createApiTunnel(random: Random, agent: () => NodeAgent): Promise<ApiTunnel> {
-  const { ApiTunnel: Door } = await import('../../node-agent/network/machines/api-tunnel.js');
-  return new Door(random, (id) => agent().connectApi(id));
+  const { ApiTunnel: Tunnel } = await import('../../node-agent/network/machines/api-tunnel.js');
+  return new Tunnel(random, (id) => agent().connectApi(id));
 }
 
 async function openApiEndpoint(

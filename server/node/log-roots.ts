@@ -10,18 +10,18 @@ import type { Clock } from '../../runtime/process/clock.js';
 const machinesSocket = /^(\/var)?\/run\/docker\.sock$/;
 
 /** The second directory is the fallback for when another kubelet uses the first. */
-export function logRootsOf(docker: DockerAddress, dataFolder: string): readonly [wanted: string, spare: string] {
-  const spare = path.join(dataFolder, logsDirectory);
+export function logRootsOf(docker: DockerAddress, dataDirectory: string): readonly [wanted: string, spare: string] {
+  const spare = path.join(dataDirectory, logsDirectory);
   const isMachines = 'socketPath' in docker && machinesSocket.test(docker.socketPath) && process.geteuid?.() === 0;
   return [isMachines ? '/var/log' : spare, spare];
 }
 
 /** Removes links to the logs of deleted containers. Never rejects. */
-export async function removeLogLinks(docker: DockerAddress, dataFolder: string, clock: Clock): Promise<void> {
+export async function removeLogLinks(docker: DockerAddress, dataDirectory: string, clock: Clock): Promise<void> {
   const [{ removeDeadLinks }, { getLogDirectory }] = await Promise.all([
     import('../../node-agent/housekeeping/log-links.js'),
     import('../../node-agent/containers/docker-cleanup.js'),
   ]);
-  const folder = await getLogDirectory(docker, clock).catch(() => undefined);
-  if (folder) for (const root of new Set(logRootsOf(docker, dataFolder))) await removeDeadLinks(root, folder);
+  const directory = await getLogDirectory(docker, clock).catch(() => undefined);
+  if (directory) for (const root of new Set(logRootsOf(docker, dataDirectory))) await removeDeadLinks(root, directory);
 }

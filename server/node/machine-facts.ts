@@ -18,8 +18,8 @@ function textIn(file: string): string | undefined {
 }
 
 /** Returns the file system's size, formatted as the kubelet reports it. */
-export function diskOf(folder: string): string {
-  const { bsize, blocks } = statfsSync(folder);
+export function diskOf(directory: string): string {
+  const { bsize, blocks } = statfsSync(directory);
   return `${Math.floor((bsize * blocks) / 1_024)}Ki`;
 }
 

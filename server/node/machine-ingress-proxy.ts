@@ -66,8 +66,8 @@ export function openIngressProxy(
 }
 
 /** Lines are dropped if the disk is full. */
-function requestLogIn(dataFolder: string, clock: Clock): LogDestination {
-  const file = path.join(dataFolder, 'edge-access.log');
+function requestLogIn(dataDirectory: string, clock: Clock): LogDestination {
+  const file = path.join(dataDirectory, 'edge-access.log');
   return {
     file,
     async open() {
@@ -80,28 +80,28 @@ function requestLogIn(dataFolder: string, clock: Clock): LogDestination {
 }
 
 /** HAProxy's files contain private keys, so they go on a tmpfs if possible. */
-const directoryOf = (dataFolder: string, clusterId: string): string =>
+const directoryOf = (dataDirectory: string, clusterId: string): string =>
   process.geteuid?.() === 0 && existsSync('/run')
     ? `/run/troupe-edge-${clusterId}`
-    : path.resolve(dataFolder, ingressProxyDirectory);
+    : path.resolve(dataDirectory, ingressProxyDirectory);
 
 /** Stops HAProxy and removes its files. Idempotent. */
-export async function uninstallIngressProxy(dataFolder: string): Promise<void> {
-  const folder = readPersisted(dataFolder)?.folder;
-  if (folder === undefined || !existsSync(folder)) return;
+export async function uninstallIngressProxy(dataDirectory: string): Promise<void> {
+  const directory = readPersisted(dataDirectory)?.folder;
+  if (directory === undefined || !existsSync(directory)) return;
   const { removeIngressProxy } = await import('../../node-agent/ingress-proxy/remove-ingress-proxy.js');
-  await removeIngressProxy(folder);
+  await removeIngressProxy(directory);
 }
 
-function readPersisted(dataFolder: string): PersistedIngressProxy | undefined {
+function readPersisted(dataDirectory: string): PersistedIngressProxy | undefined {
   try {
-    return JSON.parse(readFileSync(path.join(dataFolder, ingressProxyFile), 'utf8')) as PersistedIngressProxy;
+    return JSON.parse(readFileSync(path.join(dataDirectory, ingressProxyFile), 'utf8')) as PersistedIngressProxy;
   } catch {
     return undefined;
   }
 }
 
-function persist(dataFolder: string, persisted: PersistedIngressProxy): void {
-  const file = path.join(dataFolder, ingressProxyFile);
+function persist(dataDirectory: string, persisted: PersistedIngressProxy): void {
+  const file = path.join(dataDirectory, ingressProxyFile);
   writeFileAtomicSync(file, `${JSON.stringify(persisted)}\n`, 0o644);
 }

@@ -75,14 +75,14 @@ export const policyCheckpointFile = 'network-policies.json';
 
 /** Returns the setting from the flag or the last start, or `undecided` in a cluster created by an older version. */
 export function resolveNetworkSwitch(
-  dataFolder: string,
+  dataDirectory: string,
   requested: NetworkSwitch | undefined,
   isNew: boolean,
 ): NetworkSwitch | 'undecided' {
-  const persisted = readPersisted(dataFolder);
+  const persisted = readPersisted(dataDirectory);
   const network = requested ?? persisted?.network ?? (isNew ? 'on' : undefined);
   if (network === undefined) return 'undecided';
-  if (network !== persisted?.network) persist(dataFolder, { ...persisted, network });
+  if (network !== persisted?.network) persist(dataDirectory, { ...persisted, network });
   return network;
 }
 
@@ -98,8 +98,8 @@ export async function openNetwork(
   const persisted = readPersisted(dataFolder);
   // If the network was on before, running pods still need their outbound rules, but stale Service rules must go.
   if (network === undefined || (network === 'off' && persisted?.pods === undefined)) return undefined;
-  const without = (why: string): undefined => {
-    progress.say(`Service routing is disabled: ${why} (see docs/guides/services-and-dns.md).`);
+  const without = (reason: string): undefined => {
+    progress.say(`Service routing is disabled: ${reason} (see docs/guides/services-and-dns.md).`);
   };
   if (network === 'undecided')
     return without('an older version created this cluster; start with --network on to enable it');
@@ -183,8 +183,8 @@ export async function openHostPorts(
 }
 
 /** Call this after the cluster's containers are removed. Idempotent. */
-export async function removeNetworkOf(dataFolder: string, clusterId: string): Promise<void> {
-  const persisted = readPersisted(dataFolder);
+export async function removeNetworkOf(dataDirectory: string, clusterId: string): Promise<void> {
+  const persisted = readPersisted(dataDirectory);
   if (persisted?.pods === undefined || process.geteuid?.() !== 0) return;
   const { removeNetwork } = await import('../../node-agent/network/network-removal.js');
   await removeNetwork(clusterId, {
@@ -194,26 +194,26 @@ export async function removeNetworkOf(dataFolder: string, clusterId: string): Pr
   });
 }
 
-export const readServiceRange = (dataFolder: string): string | undefined => readPersisted(dataFolder)?.services;
+export const readServiceRange = (dataDirectory: string): string | undefined => readPersisted(dataDirectory)?.services;
 
 /**
  * Persists the Service CIDR for the next start. Does nothing while the network is undecided, since such a cluster uses
  * the default.
  */
-export function persistServiceRange(dataFolder: string, services: string): void {
-  const persisted = readPersisted(dataFolder);
-  if (persisted) persist(dataFolder, { ...persisted, services });
+export function persistServiceRange(dataDirectory: string, services: string): void {
+  const persisted = readPersisted(dataDirectory);
+  if (persisted) persist(dataDirectory, { ...persisted, services });
 }
 
-function readPersisted(dataFolder: string): PersistedNetwork | undefined {
+function readPersisted(dataDirectory: string): PersistedNetwork | undefined {
   try {
-    return JSON.parse(readFileSync(path.join(dataFolder, networkFile), 'utf8')) as PersistedNetwork;
+    return JSON.parse(readFileSync(path.join(dataDirectory, networkFile), 'utf8')) as PersistedNetwork;
   } catch {
     return undefined;
   }
 }
 
-function persist(dataFolder: string, persisted: PersistedNetwork): void {
-  const file = path.join(dataFolder, networkFile);
+function persist(dataDirectory: string, persisted: PersistedNetwork): void {
+  const file = path.join(dataDirectory, networkFile);
   writeFileAtomicSync(file, `${JSON.stringify(persisted)}\n`, 0o644);
 }

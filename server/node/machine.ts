@@ -100,9 +100,9 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
   const nodeNames = nodeNamesOf(options, deps.name);
   const { bus, progress } = deps;
   const apiService = apiServiceOf(deps.serviceRange);
-  const refusal = Promise.withResolvers<Error>();
+  const rejection = Promise.withResolvers<Error>();
   // The code that connects the bus reports an outage itself.
-  const onRefusal = (error: Error) => void (bus.isConnected() && refusal.resolve(error));
+  const onRefusal = (error: Error) => void (bus.isConnected() && rejection.resolve(error));
   const labels = { ...deps.registration?.labels, ...labelsOf(options, nodeNames, deps) };
   const keys = Object.keys(deps.registration?.labels ?? {}).join();
   const annotations = keys === '' ? undefined : { [FLAG_LABELS_ANNOTATION]: keys };
@@ -115,7 +115,7 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
           seccompDefault: options.seccompDefault,
         })
       : await startSimulated(options, nodeNames, deps, agents);
-  const error = await Promise.race([machine.registered, refusal.promise]);
+  const error = await Promise.race([machine.registered, rejection.promise]);
   if (error) progress.say(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
   return machine;
 }

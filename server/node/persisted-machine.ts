@@ -32,20 +32,20 @@ export interface PersistedApi {
 export const machineFiles = ['machine.json', 'node-shapes.yaml'] as const;
 const [machineFile, shapesCopy] = machineFiles;
 
-export function readPersistedMachine(dataFolder: string): PersistedMachine | undefined {
+export function readPersistedMachine(dataDirectory: string): PersistedMachine | undefined {
   try {
-    return JSON.parse(readFileSync(path.join(dataFolder, machineFile), 'utf8'));
+    return JSON.parse(readFileSync(path.join(dataDirectory, machineFile), 'utf8'));
   } catch {
     return undefined; // Older versions did not write this file.
   }
 }
 
 /** Call this once the cluster is running, so that a failed start changes nothing. */
-export function persistMachine(dataFolder: string, machine: MachineOptions, api: PersistedApi = {}): void {
-  const file = path.join(dataFolder, machineFile);
-  const persisted: PersistedMachine = { ...toPersisted(machine, readPersistedMachine(dataFolder)), ...api };
+export function persistMachine(dataDirectory: string, machine: MachineOptions, api: PersistedApi = {}): void {
+  const file = path.join(dataDirectory, machineFile);
+  const persisted: PersistedMachine = { ...toPersisted(machine, readPersistedMachine(dataDirectory)), ...api };
   writeFileAtomicSync(file, `${JSON.stringify(persisted)}\n`, 0o644);
-  const copy = path.join(dataFolder, shapesCopy);
+  const copy = path.join(dataDirectory, shapesCopy);
   if (machine.runtime === 'simulated' && machine.shapesFile && path.resolve(machine.shapesFile) !== copy)
     writeFileAtomicSync(copy, readFileSync(machine.shapesFile), 0o644);
 }
@@ -63,12 +63,12 @@ function toPersisted(machine: MachineOptions, before: PersistedMachine = {}): Pe
 export function withPersistedDefaults(
   choice: MachineChoice,
   persisted: PersistedMachine | undefined,
-  dataFolder: string,
+  dataDirectory: string,
 ): MachineChoice {
   if (!persisted?.runtime || choice.nodeShapes !== undefined) return choice;
   const runtime = choice.runtime ?? ((choice.nodes ?? 1) > 1 ? 'simulated' : persisted.runtime);
   if (runtime === 'docker' || persisted.runtime === 'docker' || choice.nodes !== undefined)
     return { ...choice, runtime };
-  const shapes = persisted.isShaped && { nodeShapes: path.join(dataFolder, shapesCopy) };
+  const shapes = persisted.isShaped && { nodeShapes: path.join(dataDirectory, shapesCopy) };
   return { ...choice, runtime, nodes: persisted.nodes, ...shapes };
 }

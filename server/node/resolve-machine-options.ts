@@ -88,9 +88,9 @@ async function upstreamOf({ dnsUpstream }: MachineChoice): Promise<UpstreamChoic
 }
 
 async function providersOf(choice: MachineChoice): Promise<readonly CredentialProvider[] | undefined> {
-  const { imageCredentialProviderConfig: file, imageCredentialProviderBinDir: folder } = choice;
-  if (file === undefined && folder === undefined) return undefined;
-  return (await import('./credential-provider-config.js')).readCredentialProviders(file, folder);
+  const { imageCredentialProviderConfig: file, imageCredentialProviderBinDir: directory } = choice;
+  if (file === undefined && directory === undefined) return undefined;
+  return (await import('./credential-provider-config.js')).readCredentialProviders(file, directory);
 }
 
 async function secondsOf({ shutdownGracePeriod: period }: MachineChoice): Promise<number | undefined> {
@@ -109,12 +109,14 @@ function warnSimulatedNodes(nodes: number, persisted: PersistedMachine | undefin
 
 /** Warns if the engine may be remote, or differs from the one used at the last start. */
 function warnAboutEngine(docker: DockerAddress, persisted: PersistedMachine | undefined, progress: Progress): void {
-  const place = dockerHostOf(docker);
+  const dockerHost = dockerHostOf(docker);
   if ('host' in docker && !/^(localhost|::1|127\..*)$/.test(docker.host))
-    progress.say(`The Docker Engine at ${place} must run on this machine, because pod volumes are local directories.`);
+    progress.say(
+      `The Docker Engine at ${dockerHost} must run on this machine, because pod volumes are local directories.`,
+    );
   const before = persisted?.docker && dockerHostOf(persisted.docker);
-  if (before !== undefined && before !== place)
-    progress.say(`Using the Docker Engine at ${place}; existing containers at ${before} are left there.`);
+  if (before !== undefined && before !== dockerHost)
+    progress.say(`Using the Docker Engine at ${dockerHost}; existing containers at ${before} are left there.`);
 }
 
 async function shapedMachineOptions({ runtime, nodes }: MachineChoice, file: string): Promise<MachineOptions> {

@@ -49,10 +49,10 @@ export function dataFlag(dataDirectory: string): string[] {
  * may have started this process in a different directory.
  */
 export function displayPath(file: string): string {
-  const folder = process.cwd();
-  const relative = path.relative(folder, file);
+  const directory = process.cwd();
+  const relative = path.relative(directory, file);
   const isBelow = relative !== '' && !relative.startsWith('..') && !path.isAbsolute(relative);
-  if (!isBelow || (process.env['INIT_CWD'] ?? folder) !== folder) return file;
+  if (!isBelow || (process.env['INIT_CWD'] ?? directory) !== directory) return file;
   return relative.startsWith('-') ? `./${relative}` : relative;
 }
 

@@ -30,7 +30,7 @@ export function mountOf(directory: string, table = mountTable()): { point: strin
 }
 
 /** Returns why a directory cannot be used as the data directory, or undefined if it can. */
-export function dataDirectoryProblem(data: string, isControl: boolean, table = mountTable()): string | undefined {
+export function dataDirectoryProblem(data: string, isControlPlane: boolean, table = mountTable()): string | undefined {
   const other = 'or choose another directory with --data';
   if (/[\s"'\\$%#]/.test(data))
     return `the data directory ${JSON.stringify(data)} has a space or one of "'\\$%# in its path: rename it, ${other}`;
@@ -43,7 +43,7 @@ export function dataDirectoryProblem(data: string, isControl: boolean, table = m
   const option = ['ro', 'noexec'].find((one) => options.includes(one));
   if (option !== undefined)
     return `${point} is mounted with ${option}, but Troupe writes to ${data} and runs executables from it: remount it, ${other}`;
-  const closed = isControl ? closedAncestor(existsSync(data) ? path.dirname(real) : real) : undefined;
+  const closed = isControlPlane ? closedAncestor(existsSync(data) ? path.dirname(real) : real) : undefined;
   return closed && `the control plane's service users cannot access ${closed}: run \`chmod o+x ${closed}\`, ${other}`;
 }
 

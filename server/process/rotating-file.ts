@@ -19,7 +19,7 @@ export interface FileLimits {
 export interface RotatingFileDependencies {
   readonly clock: Clock;
   /** Called for lines that could not be written. */
-  lost(lines: number, why: Error): void;
+  lost(lines: number, cause: Error): void;
   /** Returns the line that records a loss in the file, once the file is writable again. */
   lossLine(lines: number): string;
 }
@@ -110,9 +110,9 @@ export class RotatingFile {
     }
   }
 
-  #lose(lines: number, why: Error): void {
+  #lose(lines: number, cause: Error): void {
     this.#lostLines += lines;
-    this.deps.lost(lines, why);
+    this.deps.lost(lines, cause);
   }
 
   async #rotate(): Promise<void> {
@@ -128,9 +128,9 @@ export class RotatingFile {
 
   /** A file that cannot be deleted is tried again after the next rotation. */
   async #removeOld(): Promise<void> {
-    const folder = path.dirname(this.file);
-    const names = await readdir(folder).catch(() => []);
+    const directory = path.dirname(this.file);
+    const names = await readdir(directory).catch(() => []);
     for (const name of expiredFiles(names, this.file, this.limits, this.deps.clock.now()))
-      await rm(path.join(folder, name), { force: true }).catch(() => {});
+      await rm(path.join(directory, name), { force: true }).catch(() => {});
   }
 }

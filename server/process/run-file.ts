@@ -19,7 +19,7 @@ export interface RunFile {
   readonly build?: string;
 }
 
-const nameOf = (dataFolder: string) => path.join(dataFolder, 'run.json');
+const nameOf = (dataDirectory: string) => path.join(dataDirectory, 'run.json');
 
 /** The bundle's entry file names every chunk by its content hash, so hashing it covers the whole build. */
 const ownBuild = (): string => hash('sha1', readFileSync(process.argv[1]!));
@@ -27,21 +27,21 @@ const ownBuild = (): string => hash('sha1', readFileSync(process.argv[1]!));
 /** False if the process was started before an upgrade. */
 export const isOwnBuild = ({ build }: RunFile): boolean => build === ownBuild();
 
-export function writeRunFile(dataFolder: string, run: Omit<RunFile, 'pid' | 'startTicks' | 'build'>): void {
+export function writeRunFile(dataDirectory: string, run: Omit<RunFile, 'pid' | 'startTicks' | 'build'>): void {
   const own = { pid: process.pid, startTicks: startTicksOf(process.pid) ?? '', build: ownBuild() };
   const whole: RunFile = { ...own, ...run };
-  writeFileAtomicSync(nameOf(dataFolder), `${JSON.stringify(whole)}\n`, 0o600); // A URL may contain a password.
+  writeFileAtomicSync(nameOf(dataDirectory), `${JSON.stringify(whole)}\n`, 0o600); // A URL may contain a password.
 }
 
-export function removeRunFile(dataFolder: string): void {
-  rmSync(nameOf(dataFolder), { force: true });
+export function removeRunFile(dataDirectory: string): void {
+  rmSync(nameOf(dataDirectory), { force: true });
 }
 
 /** Returns the run file of a data directory if its process is still alive. */
-export function runningCluster(dataFolder: string): RunFile | undefined {
+export function runningCluster(dataDirectory: string): RunFile | undefined {
   let run: RunFile;
   try {
-    run = JSON.parse(readFileSync(nameOf(dataFolder), 'utf8')) as RunFile;
+    run = JSON.parse(readFileSync(nameOf(dataDirectory), 'utf8')) as RunFile;
   } catch {
     return undefined;
   }

@@ -68,11 +68,11 @@ function registerReading(container: DependencyContainer, ports: WiringPorts, sha
   provide(container, KindCatalog, () => new KindCatalog(kinds, hiddenKinds));
   provide(container, TypeCaches, () => {
     const catalog = container.resolve(KindCatalog);
-    const keptInStep = sharing?.caches ?? {
+    const synced = sharing?.caches ?? {
       soleWriter: true,
       beforeLoad: (type) => container.resolve(OwnedShards).claimAll([type]),
     };
-    const caches = new TypeCaches((type) => catalog.byType(type), store, clock, keptInStep);
+    const caches = new TypeCaches((type) => catalog.byType(type), store, clock, synced);
     catalog.onChange((type) => caches.redefined(type));
     return caches;
   });
@@ -109,7 +109,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
   provide(container, UsageReader, () => new UsageReader(container.resolve(BusDirectory)));
   provide(container, ResourceActor, () => new ResourceActor(clock, random));
   provide(container, Admission, () => {
-    const parts = {
+    const deps = {
       caches: container.resolve(TypeCaches),
       kinds: container.resolve(KindCatalog),
       directory: container.resolve(BusDirectory),
@@ -120,7 +120,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       container.resolve(ProcessAuthorizer),
     ];
     return new Admission([
-      ...defaultPlugins({ ...parts, clock, random, turn, post, refusals, rights, choice }),
+      ...defaultPlugins({ ...deps, clock, random, turn, post, refusals, rights, choice }),
       ...plugIns,
     ]);
   });
@@ -145,7 +145,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
   });
   provide(container, ActorResourceClient, () => {
     const catalog = container.resolve(KindCatalog);
-    const parts = {
+    const deps = {
       directory: container.resolve(BusDirectory),
       caches: container.resolve(TypeCaches),
       admission: container.resolve(Admission),
@@ -156,7 +156,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       kindByType: (type: string) => catalog.byType(type),
       repeats: sharing !== undefined,
     };
-    return new ActorResourceClient(parts, systemOriginator('control-plane'));
+    return new ActorResourceClient(deps, systemOriginator('control-plane'));
   });
 }
 
@@ -175,9 +175,9 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
     return new ResourceHost({ bus, store, commits, shards, behaviour, logger, clock, mayAct });
   });
   provide(container, ActorHost, () => {
-    const parts = { bus, shards: container.resolve(OwnedShards), clock, logger, mayAct };
+    const deps = { bus, shards: container.resolve(OwnedShards), clock, logger, mayAct };
     const contexts = container.resolve(ActorContexts);
-    return new ActorHost(parts, (type, name, token) => contexts.create(type, name, token));
+    return new ActorHost(deps, (type, name, token) => contexts.create(type, name, token));
   });
   provide(container, Heartbeats, () => sharing?.heartbeats ?? new Heartbeats(clock));
   provide(container, BatchingEventRecorder, () => {

@@ -26,7 +26,7 @@ export const jobMutations: readonly Mutation[] = [
   {
     name: 'pods that are to fail first are replaced at once',
     module: `${JOB}job-size.js`,
-    find: 'wanted - active.length - ending.length',
+    find: 'wanted - active.length - terminating.length',
     replace: 'wanted - active.length',
   },
   {

@@ -133,7 +133,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a DaemonSet puts new pods beside all old ones at once',
     module: 'actors/controllers/workloads/daemon-set/daemon-rollout.js',
-    find: 'Math.max(0, limit - underWay)',
+    find: 'Math.max(0, limit - inProgress)',
     replace: 'useful.length',
   },
   {

@@ -5,9 +5,9 @@ export const quotaMutations: readonly Mutation[] = [
   {
     name: 'a quota is charged after the write',
     module: 'admission/plugins/resource-quota.js',
-    find: 'reserve: (request) => new QuotaHold(request, parts),',
+    find: 'reserve: (request) => new QuotaHold(request, deps),',
     replace: `reserve: (request) => {
-            const hold = new QuotaHold(request, parts);
+            const hold = new QuotaHold(request, deps);
             const settle = async (written) => {
                 if (written) await hold.take().catch(() => {});
                 await hold.settle(written);

@@ -34,10 +34,10 @@ function sendRequest(engine: DockerAddress, method: string, path: string) {
   const answer = new Promise<IncomingMessage>((resolve, reject) => {
     request.once('error', reject).once('response', (response) => {
       if (response.statusCode === 200) return resolve(response);
-      text(response).then((words) => reject(new Error(JSON.parse(words).message)), reject);
+      text(response).then((body) => reject(new Error(JSON.parse(body).message)), reject);
     });
   });
   return { request, answer };
 }
 
-const lastLine = (words: string): string => words.trim().split('\n').at(-1) || '{}';
+const lastLine = (body: string): string => body.trim().split('\n').at(-1) || '{}';

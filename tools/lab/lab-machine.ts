@@ -38,17 +38,17 @@ export interface ControlPlaneOptions {
   readonly serviceCidr?: string | undefined;
 }
 
-export function controlPlanePlan(parts: ControlPlaneOptions): MachinePlan {
+export function controlPlanePlan(options: ControlPlaneOptions): MachinePlan {
   return {
     name: 'control-plane',
     address: controlPlaneAddress,
     programs: 'run_control_plane',
     settings: {
-      LAB_NATS: parts.nats,
-      LAB_REDIS: parts.redis,
-      LAB_API_PORT: String(parts.apiPort),
+      LAB_NATS: options.nats,
+      LAB_REDIS: options.redis,
+      LAB_API_PORT: String(options.apiPort),
       LAB_BALANCERS: balancerAddresses,
-      ...(parts.serviceCidr !== undefined && { LAB_SERVICES: parts.serviceCidr }),
+      ...(options.serviceCidr !== undefined && { LAB_SERVICES: options.serviceCidr }),
     },
   };
 }
@@ -151,19 +151,19 @@ export class LabMachine {
   }
 
   /** Runs `troupe` inside the machine. */
-  troupe(...words: readonly string[]): ChildProcess {
-    return this.troupeOf(root, ...words);
+  troupe(...args: readonly string[]): ChildProcess {
+    return this.troupeOf(root, ...args);
   }
 
   /** Like `troupe`, but runs the build in another checkout. */
-  troupeOf(root: string, ...words: readonly string[]): ChildProcess {
+  troupeOf(root: string, ...args: readonly string[]): ChildProcess {
     const flags = readFileSync(path.join(root, 'cli', 'node-flags'), 'utf8')
       .trim()
       .split(' ');
     const { LAB_ENGINE, ...environment } = this.plan.settings;
     const engine = LAB_ENGINE === 'yes' ? [`DOCKER_HOST=unix://${this.folder}/docker.sock`] : [];
     const own = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-    const line = [process.execPath, ...flags, path.join(root, 'build', 'bundle', 'main.js'), ...words];
+    const line = [process.execPath, ...flags, path.join(root, 'build', 'bundle', 'main.js'), ...args];
     return spawn('nsenter', ['-a', '-t', this.pid ?? '', 'env', ...own, ...engine, ...line], {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -202,9 +202,9 @@ export class LabMachine {
     };
   }
 
-  #handleOutput(words: string): void {
+  #handleOutput(output: string): void {
     const isFirst = this.#state === 'starting';
-    const [, pid] = /on (\d+)\n$/.exec(words) ?? [];
+    const [, pid] = /on (\d+)\n$/.exec(output) ?? [];
     this.#state = pid === undefined ? 'off' : { pid };
     if (!isFirst) this.onTurn(this);
   }

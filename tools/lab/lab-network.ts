@@ -28,8 +28,8 @@ export interface ApiLocation {
 /** Resolves when machines can be connected. The network is removed when this process exits. */
 export async function startNetwork(api: ApiLocation): Promise<LabNetwork> {
   const { server, port: apiPort } = await listening();
-  const place = [apiPort, api.addresses.join(','), api.port ?? apiPort].map(String);
-  const child = spawn('unshare', ['--net', process.execPath, switchScript, ...place], {
+  const args = [apiPort, api.addresses.join(','), api.port ?? apiPort].map(String);
+  const child = spawn('unshare', ['--net', process.execPath, switchScript, ...args], {
     detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });

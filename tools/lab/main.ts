@@ -79,8 +79,8 @@ function copyTo({ machines }: Lab, images: readonly string[]): Promise<void> {
 async function checkPrerequisites(assumeYes: boolean): Promise<{ nats: string; redis: string }> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     throw new Error('the lab creates network namespaces, which requires root on Linux: run `sudo npm run lab -- 2`');
-  const why = await installEngine({ assumeYes, progress });
-  if (why !== undefined) throw new Error(`each machine of the lab starts a Docker Engine, but ${why}`);
+  const reason = await installEngine({ assumeYes, progress });
+  if (reason !== undefined) throw new Error(`each machine of the lab starts a Docker Engine, but ${reason}`);
   const missing = ['containerd', 'busybox', 'unshare', 'nsenter'].find((program) => !onPath(program));
   if (missing !== undefined)
     throw new Error(`the lab needs ${missing}: run \`apt-get install containerd busybox-static util-linux\``);

@@ -52,11 +52,11 @@ async function connectToApi(): Promise<Socket | undefined> {
   for (const host of addresses.split(',')) {
     const api = connect({ host, port: Number(port) });
     const signal = AbortSignal.timeout(connectTimeoutMs);
-    const isThere = await once(api, 'connect', { signal }).then(
+    const isPresent = await once(api, 'connect', { signal }).then(
       () => true,
       () => false,
     );
-    if (isThere) return api;
+    if (isPresent) return api;
     api.on('error', () => {}).destroy();
   }
   return undefined;

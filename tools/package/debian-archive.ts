@@ -14,28 +14,28 @@ const run = promisify(execFile);
 const installDirectory = 'usr/lib/troupe';
 
 /** Writes the installed application's file tree into `directory`. */
-export async function stageInstalledFiles(source: Source, folder: string): Promise<void> {
-  await stageRuntimeFiles(source, path.join(folder, installDirectory));
-  mkdirSync(path.join(folder, 'usr/bin'), { recursive: true });
-  symlinkSync('../lib/troupe/cli/troupe.sh', path.join(folder, 'usr/bin/troupe'));
+export async function stageInstalledFiles(source: Source, directory: string): Promise<void> {
+  await stageRuntimeFiles(source, path.join(directory, installDirectory));
+  mkdirSync(path.join(directory, 'usr/bin'), { recursive: true });
+  symlinkSync('../lib/troupe/cli/troupe.sh', path.join(directory, 'usr/bin/troupe'));
 }
 
 /** Builds the package at `file`. `directory` is an empty staging directory. */
-export async function makeDebianArchive(source: Source, folder: string, file: string): Promise<void> {
-  await stageInstalledFiles(source, folder);
+export async function makeDebianArchive(source: Source, directory: string, file: string): Promise<void> {
+  await stageInstalledFiles(source, directory);
   const deploy = path.join(source.root, 'deploy');
   for (const unit of globSync('*.service', { cwd: path.join(deploy, 'systemd') }))
-    cpSync(path.join(deploy, 'systemd', unit), path.join(folder, 'usr/lib/systemd/system', unit));
-  cpSync(path.join(deploy, 'systemd/etc'), path.join(folder, installDirectory, 'deploy/systemd/etc'), {
+    cpSync(path.join(deploy, 'systemd', unit), path.join(directory, 'usr/lib/systemd/system', unit));
+  cpSync(path.join(deploy, 'systemd/etc'), path.join(directory, installDirectory, 'deploy/systemd/etc'), {
     recursive: true,
   });
   const debian = path.join(deploy, 'debian');
-  cpSync(path.join(debian, 'needrestart.conf'), path.join(folder, 'etc/needrestart/conf.d/troupe.conf'));
-  cpSync(path.join(source.root, 'LICENSE'), path.join(folder, 'usr/share/doc/troupe/copyright'));
-  const { stdout: size } = await run('du', ['-sk', '--apparent-size', folder]);
+  cpSync(path.join(debian, 'needrestart.conf'), path.join(directory, 'etc/needrestart/conf.d/troupe.conf'));
+  cpSync(path.join(source.root, 'LICENSE'), path.join(directory, 'usr/share/doc/troupe/copyright'));
+  const { stdout: size } = await run('du', ['-sk', '--apparent-size', directory]);
   for (const script of ['preinst', 'postinst', 'postrm']) {
-    cpSync(path.join(debian, script), path.join(folder, 'DEBIAN', script));
-    chmodSync(path.join(folder, 'DEBIAN', script), 0o755);
+    cpSync(path.join(debian, script), path.join(directory, 'DEBIAN', script));
+    chmodSync(path.join(directory, 'DEBIAN', script), 0o755);
   }
   const values: Readonly<Record<string, string>> = {
     VERSION: source.version,
@@ -43,10 +43,10 @@ export async function makeDebianArchive(source: Source, folder: string, file: st
     SIZE: size.split('\t')[0]!,
   };
   const control = readFileSync(path.join(debian, 'control'), 'utf8').replaceAll(/@(\w+)@/g, (_, name) => values[name]!);
-  writeFileSync(path.join(folder, 'DEBIAN/control'), control);
-  await seal(folder, source);
+  writeFileSync(path.join(directory, 'DEBIAN/control'), control);
+  await seal(directory, source);
   // Debian 12 and later support zstd, which compresses fifty times as fast as xz for a quarter more size.
   const packing = ['--root-owner-group', '-Zzstd', '-z12', '--threads-max=1'];
   const env = { ...process.env, SOURCE_DATE_EPOCH: String(source.seconds) };
-  await run('dpkg-deb', [...packing, '--build', folder, file], { env });
+  await run('dpkg-deb', [...packing, '--build', directory, file], { env });
 }

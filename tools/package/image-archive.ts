@@ -35,8 +35,8 @@ const worldWritable = ['tmp', 'var/tmp', 'data'];
 const unused = 'usr/share/{man,info,locale,lintian,bash-completion,zsh,vim,perl5,bug,doc/*/!(copyright)}';
 
 /** Builds the image at `file`. `directory` is an empty staging directory. */
-export async function makeImageArchive(source: Source, folder: string, file: string): Promise<void> {
-  const [debian, troupe, image] = ['debian', 'troupe', 'image'].map((name) => path.join(folder, name));
+export async function makeImageArchive(source: Source, directory: string, file: string): Promise<void> {
+  const [debian, troupe, image] = ['debian', 'troupe', 'image'].map((name) => path.join(directory, name));
   await unpackDebianPackages(debian!);
   await stageInstalledFiles(source, troupe!);
   mkdirSync(image!);
@@ -54,40 +54,45 @@ export async function makeImageArchive(source: Source, folder: string, file: str
 
 const fileOf = (hash: string): string => `${hash}.tar`;
 
-async function layerOf(folder: string, source: Source, image: string, open: readonly string[] = []): Promise<string> {
-  await seal(folder, source, open);
+async function layerOf(
+  directory: string,
+  source: Source,
+  image: string,
+  open: readonly string[] = [],
+): Promise<string> {
+  await seal(directory, source, open);
   const layer = path.join(image, 'layer');
-  await archive(folder, layer);
+  await archive(directory, layer);
   const hash = await hashOf(layer);
   renameSync(layer, path.join(image, fileOf(hash)));
   return hash;
 }
 
 /** Unpacks the Debian packages without configuring them, because that needs root and is not reproducible. */
-async function unpackDebianPackages(folder: string): Promise<void> {
+async function unpackDebianPackages(directory: string): Promise<void> {
   const suite = machineSuite();
   if (suite === undefined)
     throw new Error(
       'cannot build the image on this system: downloading and verifying its Debian packages requires Debian',
     );
-  for (const name of worldWritable) mkdirSync(path.join(folder, name), { recursive: true });
+  for (const name of worldWritable) mkdirSync(path.join(directory, name), { recursive: true });
   for (const [name, target] of Object.entries(links)) {
-    mkdirSync(path.join(folder, target), { recursive: true });
-    symlinkSync(target, path.join(folder, name));
+    mkdirSync(path.join(directory, target), { recursive: true });
+    symlinkSync(target, path.join(directory, name));
   }
   await withPackages(
-    path.dirname(folder),
+    path.dirname(directory),
     { names: `${base} ${servers}`.split(' '), suite, has: '' },
     async (archives) => {
       for (const one of archives) {
         const unpack = 'dpkg-deb --fsys-tarfile "$1" | tar -x --keep-directory-symlink --no-same-owner -C "$2"';
-        await run('bash', ['-o', 'pipefail', '-c', unpack, 'unpack', one, folder]);
+        await run('bash', ['-o', 'pipefail', '-c', unpack, 'unpack', one, directory]);
       }
     },
   );
-  for (const name of globSync(unused, { cwd: folder })) rmSync(path.join(folder, name), { recursive: true });
+  for (const name of globSync(unused, { cwd: directory })) rmSync(path.join(directory, name), { recursive: true });
   for (const name of ['passwd', 'group'])
-    cpSync(path.join(folder, 'usr/share/base-passwd', `${name}.master`), path.join(folder, 'etc', name));
+    cpSync(path.join(directory, 'usr/share/base-passwd', `${name}.master`), path.join(directory, 'etc', name));
 }
 
 function configOf({ seconds }: Source, layers: readonly string[]) {

@@ -15,7 +15,7 @@ const formats: Readonly<
     string,
     {
       readonly nameOf: (version: string, architecture: string) => string;
-      readonly make: (source: Source, folder: string, file: string) => Promise<void>;
+      readonly make: (source: Source, directory: string, file: string) => Promise<void>;
     }
   >
 > = {
@@ -39,11 +39,11 @@ async function main(names: readonly string[]): Promise<void> {
       `specify the packages to build; to build all, run \`npm run package -- ${Object.keys(formats).join(' ')}\``,
     );
   const source = await readSource(root);
-  const folder = path.join(root, 'build', 'packages');
-  mkdirSync(folder, { recursive: true });
+  const directory = path.join(root, 'build', 'packages');
+  mkdirSync(directory, { recursive: true });
   for (const name of names) {
     const { nameOf, make } = formats[name]!;
-    const file = path.join(folder, nameOf(source.version, debianArchitecture()));
+    const file = path.join(directory, nameOf(source.version, debianArchitecture()));
     const temporary = mkdtempSync(path.join(tmpdir(), 'troupe-package-'));
     try {
       await progress.step(`Building ${path.relative(root, file)}`, () => make(source, temporary, file));

@@ -17,19 +17,19 @@ const run = promisify(execFile);
 const packages = [...enginePackages, 'redis-server', 'nats-server', 'etcd-server', 'haproxy', 'libstdc++6'];
 
 /** Builds the installer at `file`. `directory` is an empty staging directory. */
-export async function makeOfflineInstaller(source: Source, folder: string, file: string): Promise<void> {
+export async function makeOfflineInstaller(source: Source, directory: string, file: string): Promise<void> {
   const suite = machineSuite();
   if (suite === undefined)
     throw new Error(
       'cannot build the offline installer on this system: downloading and verifying its packages requires Debian',
     );
-  const [tree, repository] = ['tree', 'repository'].map((name) => path.join(folder, name)) as [string, string];
+  const [tree, repository] = ['tree', 'repository'].map((name) => path.join(directory, name)) as [string, string];
   mkdirSync(tree);
   mkdirSync(repository);
   const own = path.join(repository, 'troupe.deb');
   await makeDebianArchive(source, tree, own);
   const entries = [await entryOf(own)];
-  await withPackages(folder, { names: packages, suite, has: '' }, async (archives) => {
+  await withPackages(directory, { names: packages, suite, has: '' }, async (archives) => {
     for (const one of archives.toSorted()) {
       const entry = await entryOf(one);
       if (/^Priority: required$/m.test(entry)) continue; // Every Debian system has it.

@@ -35,16 +35,16 @@ export async function readSource(root: string): Promise<Source> {
 }
 
 /** Copies the runtime files into an empty directory. */
-export async function stageRuntimeFiles({ root }: Source, folder: string): Promise<void> {
-  const copy = (name: string) => cpSync(path.join(root, name), path.join(folder, name), { recursive: true });
+export async function stageRuntimeFiles({ root }: Source, directory: string): Promise<void> {
+  const copy = (name: string) => cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
   const { files, ...rest } = packageJson(root);
   for (const name of files.filter((one) => one !== bundle)) copy(name);
   for (const name of [...usedChunks(root), ...(await moduleFiles(root)), 'LICENSE']) copy(name);
   writeFileSync(
-    path.join(folder, 'package.json'),
+    path.join(directory, 'package.json'),
     `${JSON.stringify({ ...rest, scripts: undefined }, undefined, 2)}\n`,
   );
-  await stageNode(folder);
+  await stageNode(directory);
 }
 
 const packageJson = (root: string): { version: string; files: readonly string[] } =>
@@ -88,8 +88,8 @@ async function moduleFiles(root: string): Promise<readonly string[]> {
 }
 
 /** Stripping its symbols makes Node a sixth smaller. */
-async function stageNode(folder: string): Promise<void> {
-  const target = path.join(folder, nodeDirectory);
+async function stageNode(directory: string): Promise<void> {
+  const target = path.join(directory, nodeDirectory);
   mkdirSync(path.join(target, 'bin'), { recursive: true });
   const node = path.join(target, 'bin', 'node');
   await run('strip', ['-o', node, process.execPath]).catch((error: NodeJS.ErrnoException) => {

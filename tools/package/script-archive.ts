@@ -11,12 +11,12 @@ import { archive, hashOf, seal } from './seal.js';
 export async function makeScriptArchive(
   { script, isPacked }: { readonly script: string; readonly isPacked: boolean },
   source: Source,
-  folder: string,
+  directory: string,
   file: string,
 ): Promise<void> {
-  await seal(folder, source);
+  await seal(directory, source);
   const behind = `${file}.tar`;
-  await archive(folder, behind);
+  await archive(directory, behind);
   const text = readFileSync(path.join(source.root, 'deploy', script), 'utf8');
   const values: Readonly<Record<string, string>> = {
     CONTENT: (await hashOf(behind)).slice(0, 16),

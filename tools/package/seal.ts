@@ -13,16 +13,16 @@ const run = promisify(execFile);
  * Normalizes the permissions and times of everything in the directory. The `worldWritable` subdirectories get mode
  * 1777.
  */
-export async function seal(folder: string, { seconds }: Source, forAll: readonly string[] = []): Promise<void> {
-  await run('chmod', ['-R', 'u=rwX,go=rX', folder]);
-  for (const name of forAll) chmodSync(path.join(folder, name), 0o1777);
-  await run('find', [folder, '-exec', 'touch', '--no-dereference', `--date=@${seconds}`, '{}', '+']);
+export async function seal(directory: string, { seconds }: Source, forAll: readonly string[] = []): Promise<void> {
+  await run('chmod', ['-R', 'u=rwX,go=rX', directory]);
+  for (const name of forAll) chmodSync(path.join(directory, name), 0o1777);
+  await run('find', [directory, '-exec', 'touch', '--no-dereference', `--date=@${seconds}`, '{}', '+']);
 }
 
 /** Writes the contents of a sealed directory to a tar archive. */
-export async function archive(folder: string, file: string): Promise<void> {
+export async function archive(directory: string, file: string): Promise<void> {
   const alike = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--format=gnu'];
-  await run('tar', [...alike, '-cf', file, '-C', folder, '.']);
+  await run('tar', [...alike, '-cf', file, '-C', directory, '.']);
 }
 
 /** SHA-256 in hex. */

@@ -3,7 +3,7 @@ import { type Source, stageRuntimeFiles } from './runtime-files.js';
 import { makeScriptArchive } from './script-archive.js';
 
 /** Builds the executable at `file`. `directory` is an empty staging directory. */
-export async function makeSingleFile(source: Source, folder: string, file: string): Promise<void> {
-  await stageRuntimeFiles(source, folder);
-  await makeScriptArchive({ script: 'single-file.sh', isPacked: true }, source, folder, file);
+export async function makeSingleFile(source: Source, directory: string, file: string): Promise<void> {
+  await stageRuntimeFiles(source, directory);
+  await makeScriptArchive({ script: 'single-file.sh', isPacked: true }, source, directory, file);
 }

@@ -17,8 +17,8 @@ import { ensureKubectl } from './test-kubectl.js';
 import { installTestPackages } from './test-packages.js';
 import { ensureFaketime, ensureServer, type TestServer } from './test-servers.js';
 
-const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
-const root = path.resolve(buildFolder, '..');
+const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
+const root = path.resolve(buildDirectory, '..');
 const isCi = Boolean(process.env['CI']);
 /** Enough for the lines of all passed tests, which are counted if one test fails. 1,300 lines take 170 kB. */
 const reportTailMax = 8 * 1_024 * 1_024;
@@ -35,10 +35,10 @@ async function main(args: readonly string[]): Promise<number> {
   const progress = new Progress();
   // Downloads come first, because the tests' network namespace has no internet access.
   const programs = await testPrograms(files, progress);
-  const { engine, entering, end } = await testEngine(buildFolder, progress);
+  const { engine, entering, end } = await testEngine(buildDirectory, progress);
   try {
     const missing = [engine, ...programs.parts].flatMap((part) => (part.kind === 'absent' ? [part.why] : []));
-    for (const why of missing) progress.say(`Some tests are skipped: ${why}.`);
+    for (const reason of missing) progress.say(`Some tests are skipped: ${reason}.`);
     if (isCi && missing.length > 0) return 1;
     const dockerHost = engine.kind === 'answers' ? { DOCKER_HOST: dockerHostOf(engine.docker) } : {};
     const { code, report } = await runAva(entering, files, { ...process.env, ...programs.environment, ...dockerHost });
@@ -54,15 +54,15 @@ async function main(args: readonly string[]): Promise<number> {
 async function testPrograms(files: readonly string[], progress: Progress) {
   if (isCi) await installTestPackages(progress);
   await fetchGoModules(root, progress);
-  const kubectl = await ensureKubectl(path.join(buildFolder, 'kubectl'), progress);
-  const nats = await ensureServer('nats-server', path.join(buildFolder, 'nats-server'), progress);
-  const redis = await ensureServer('redis-server', path.join(buildFolder, 'redis-server'), progress);
-  const strace = await ensureServer('strace', path.join(buildFolder, 'strace'), progress);
-  const haproxy = await ensureServer('haproxy', path.join(buildFolder, 'haproxy'), progress);
-  const nginx = await ensureServer('nginx', path.join(buildFolder, 'nginx'), progress);
-  const faketime = await ensureFaketime(path.join(buildFolder, 'libfaketime'), progress);
+  const kubectl = await ensureKubectl(path.join(buildDirectory, 'kubectl'), progress);
+  const nats = await ensureServer('nats-server', path.join(buildDirectory, 'nats-server'), progress);
+  const redis = await ensureServer('redis-server', path.join(buildDirectory, 'redis-server'), progress);
+  const strace = await ensureServer('strace', path.join(buildDirectory, 'strace'), progress);
+  const haproxy = await ensureServer('haproxy', path.join(buildDirectory, 'haproxy'), progress);
+  const nginx = await ensureServer('nginx', path.join(buildDirectory, 'nginx'), progress);
+  const faketime = await ensureFaketime(path.join(buildDirectory, 'libfaketime'), progress);
   const environment = {
-    TROUPE_TEST_PROGRAM: path.join(buildFolder, 'bundle', 'main.js'),
+    TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js'),
     ...(await installForTests(files, root, progress)),
     ...(kubectl.kind === 'found'
       ? { TROUPE_TEST_KUBECTL: kubectl.binary }
@@ -96,10 +96,10 @@ function avaArguments(args: readonly string[]): string[] {
 function compiled(arg: string): string[] {
   const source = path.relative(root, path.resolve(root, arg));
   const name = path.join(
-    buildFolder,
-    path.relative(buildFolder, path.join(root, source)).startsWith('..')
+    buildDirectory,
+    path.relative(buildDirectory, path.join(root, source)).startsWith('..')
       ? source
-      : path.relative(path.basename(buildFolder), source),
+      : path.relative(path.basename(buildDirectory), source),
   );
   const files = globSync(name.endsWith('.ts') ? name.replace(/\.ts$/, '.js') : [name, `${name}/**/*.test.js`]).filter(
     (file) => file.endsWith('.test.js'),

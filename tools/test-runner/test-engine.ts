@@ -15,7 +15,7 @@ import type { Progress } from '../../server/process/progress.js';
 import { isInteractive } from '../../server/process/prompt.js';
 
 /** Not in the build directory, because the path of a Unix socket is limited to 107 characters. */
-const parentFolder = '/var/tmp';
+const parentDirectory = '/var/tmp';
 const startTriesMax = 1_800;
 const startPauseMs = 100;
 const stopDeadlineMs = 30_000;
@@ -95,17 +95,17 @@ export async function testEngine(dataFolder: string, progress: Progress): Promis
     return { engine: await ensureEngine(docker, options), entering: [], end: async () => {} };
   const why = await installEngine(options);
   if (why !== undefined) return { engine: { kind: 'absent', why }, entering: [], end: async () => {} };
-  return startTestEngine(parentFolder, { isolateMounts: true });
+  return startTestEngine(parentDirectory, { isolateMounts: true });
 }
 
 /** Requires root, dockerd, containerd and busybox. The engine's files are in a new directory below `parent`. */
 export async function startTestEngine(
-  parent = parentFolder,
+  parent = parentDirectory,
   { isolateMounts }: TestEngineOptions = {},
 ): Promise<OwnEngine> {
-  const folder = mkdtempSync(path.join(parent, 'troupe-engine-'));
+  const directory = mkdtempSync(path.join(parent, 'troupe-engine-'));
   const namespaces = isolateMounts ? ['--net', '--mount', '--propagation=slave'] : ['--net'];
-  const args = [folder, engineFunctions, isolateMounts ? hideKubeletDirectory : ''];
+  const args = [directory, engineFunctions, isolateMounts ? hideKubeletDirectory : ''];
   const shell = spawn('unshare', [...namespaces, 'sh', '-c', script, 'troupe-test-engine', ...args], {
     detached: true, // Ctrl-C must stop the tests first, and the engine after them.
     stdio: 'pipe',
@@ -113,7 +113,7 @@ export async function startTestEngine(
   let log = '';
   shell.stderr.on('data', (bytes: Buffer) => (log = (log + bytes.toString()).slice(-2_000)));
   shell.stdout.resume();
-  const docker = { socketPath: path.join(folder, 'docker.sock') };
+  const docker = { socketPath: path.join(directory, 'docker.sock') };
   const restart = async () => {
     shell.stdin.write('\n');
     await Promise.race([once(shell.stdout, 'data'), once(shell, 'exit')]);

@@ -24,30 +24,30 @@ export async function installForTests(
 ): Promise<NodeJS.ProcessEnv> {
   const named = files.filter((file) => file.endsWith('.js'));
   if (named.length > 0 && !named.some((file) => file.includes(theirTest))) return {};
-  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-installed-'));
-  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-installed-'));
+  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
   try {
-    await progress.step('Installing Troupe as its users do', () => installInto(folder, root));
-    return { TROUPE_TEST_INSTALLED: folder };
+    await progress.step('Installing Troupe as its users do', () => installInto(directory, root));
+    return { TROUPE_TEST_INSTALLED: directory };
   } catch (error) {
     const { stderr, message } = error as { stderr?: string; message: string };
     return { TROUPE_TEST_INSTALL_ERROR: stderr || message };
   }
 }
 
-async function installInto(folder: string, root: string): Promise<void> {
-  chmodSync(folder, 0o755); // Some tests run as an unprivileged user.
-  const packed = await run('npm', ['pack', '--silent', '--pack-destination', folder], { cwd: root });
-  const file = path.join(folder, packed.stdout.trim().split('\n').at(-1)!);
-  await install(folder, 'global', ['--global', '--prefix', path.join(folder, 'global'), file]);
-  await install(folder, 'project', [file]);
+async function installInto(directory: string, root: string): Promise<void> {
+  chmodSync(directory, 0o755); // Some tests run as an unprivileged user.
+  const packed = await run('npm', ['pack', '--silent', '--pack-destination', directory], { cwd: root });
+  const file = path.join(directory, packed.stdout.trim().split('\n').at(-1)!);
+  await install(directory, 'global', ['--global', '--prefix', path.join(directory, 'global'), file]);
+  await install(directory, 'project', [file]);
   if (!process.env['TROUPE_TEST_LONG']) return; // From a git URL, npm installs all development dependencies and compiles.
-  await install(folder, 'from-git', [`git+file://${await repositoryOf(root, folder)}`]);
+  await install(directory, 'from-git', [`git+file://${await repositoryOf(root, directory)}`]);
 }
 
 /** Creates a repository from the working tree, including uncommitted changes. */
-async function repositoryOf(root: string, folder: string): Promise<string> {
-  const repository = path.join(folder, 'troupe.git');
+async function repositoryOf(root: string, directory: string): Promise<string> {
+  const repository = path.join(directory, 'troupe.git');
   const git = (...args: string[]) => run('git', ['--git-dir', repository, '--work-tree', root, ...args], { cwd: root });
   await run('git', ['init', '--quiet', '--bare', repository]);
   await git('add', '--all');
@@ -56,8 +56,8 @@ async function repositoryOf(root: string, folder: string): Promise<string> {
   return repository;
 }
 
-async function install(folder: string, name: string, args: readonly string[]): Promise<void> {
-  const cwd = path.join(folder, name);
+async function install(directory: string, name: string, args: readonly string[]): Promise<void> {
+  const cwd = path.join(directory, name);
   mkdirSync(cwd);
   await run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', ...args], { cwd });
 }

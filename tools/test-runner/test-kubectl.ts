@@ -13,18 +13,18 @@ const run = promisify(execFile);
 const oldestMinor = 32;
 const suite = 'trixie';
 
-/** Reuses an earlier download in `folder`. */
-export async function ensureKubectl(folder: string, progress: Progress): Promise<Kubectl> {
+/** Reuses an earlier download in `directory`. */
+export async function ensureKubectl(directory: string, progress: Progress): Promise<Kubectl> {
   const onPath = await versionOf('kubectl');
   if (isNewEnough(onPath)) return { kind: 'found', binary: 'kubectl', version: onPath! };
-  const fetched = path.join(folder, 'usr', 'bin', 'kubectl');
-  const kept = await versionOf(fetched);
-  if (isNewEnough(kept)) return { kind: 'found', binary: fetched, version: kept! };
+  const fetched = path.join(directory, 'usr', 'bin', 'kubectl');
+  const cachedVersion = await versionOf(fetched);
+  if (isNewEnough(cachedVersion)) return { kind: 'found', binary: fetched, version: cachedVersion! };
   const reason = onPath ? `kubectl on the PATH is ${onPath}` : 'no kubectl is on the PATH';
   if (!hasDebianPackages()) return { kind: 'absent', why: `${reason}, and this is no Debian that could provide one` };
   try {
     await progress.step(`Fetching Debian ${suite}'s kubectl, since ${reason}`, () =>
-      unpackPackage(folder, { name: 'kubectl', suite, withDependencies: false }),
+      unpackPackage(directory, { name: 'kubectl', suite, withDependencies: false }),
     );
   } catch (error) {
     return { kind: 'absent', why: `${reason}, and Debian's can't be had: ${(error as Error).message}` };

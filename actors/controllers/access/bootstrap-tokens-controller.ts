@@ -30,9 +30,9 @@ const infoView: ViewSpec<KubeObject> = {
   project: (object) => object,
 };
 
-type KeptToken = BootstrapToken & { readonly uid: string };
+type StoredToken = BootstrapToken & { readonly uid: string };
 
-const tokensView: ViewSpec<KeptToken> = {
+const tokensView: ViewSpec<StoredToken> = {
   type: 'secrets',
   concerns: (_, { type }) => type === BOOTSTRAP_SECRET,
   project(object, key) {
@@ -55,7 +55,7 @@ export class BootstrapTokensController implements Controller {
   readonly name = 'bootstrap-signer';
   readonly concurrency = 1;
   #context!: ControllerContext;
-  #tokens!: View<KeptToken>;
+  #tokens!: View<StoredToken>;
   #info!: View<KubeObject>;
 
   async start(context: ControllerContext): Promise<void> {

@@ -58,7 +58,7 @@ export interface CertificateAuthority {
 }
 
 /** Interval at which an unapproved kubelet request is rechecked, because the permission may be granted later. */
-const LOOK_AGAIN_MS = 60_000;
+const RECHECK_MS = 60_000;
 
 const APPROVALS = [
   ['selfnodeclient', 'Auto approving self kubelet client certificate after SubjectAccessReview.'],
@@ -90,7 +90,7 @@ export class CertificateController implements Controller {
     }
     if (needsSigning(request)) await this.#sign(request, client);
     const isUndecided = isPending(request) && (await this.#isLeftUndecided(request, client));
-    if (isUndecided) return again(Math.min(leftMs, LOOK_AGAIN_MS));
+    if (isUndecided) return again(Math.min(leftMs, RECHECK_MS));
     return leftMs === Number.POSITIVE_INFINITY ? done : again(leftMs);
   }
 

@@ -15,7 +15,7 @@ export const signingRequestsView: ViewSpec<SigningRequest> = {
 
 const HOUR_MS = 3_600_000;
 /** Retention after a condition's last update, which gives the requester time to read the result. */
-const KEPT_MS = { finished: HOUR_MS, unfinished: 24 * HOUR_MS };
+const RETENTION_MS = { finished: HOUR_MS, unfinished: 24 * HOUR_MS };
 
 export const conditionsOf = ({ status }: SigningRequest) => status?.conditions ?? [];
 
@@ -39,13 +39,13 @@ function certificateExpiryMs(certificate: string): number {
 /** Returns the time at which to delete the request, or Infinity if it has only third-party conditions. */
 export function deletionTimeMs(request: SigningRequest): number {
   const conditions = conditionsOf(request);
-  if (conditions.length === 0) return parseTime(request.metadata.creationTimestamp) + KEPT_MS.unfinished;
+  if (conditions.length === 0) return parseTime(request.metadata.creationTimestamp) + RETENTION_MS.unfinished;
   const certificate = request.status?.certificate;
-  const ends = conditions.flatMap(({ type, lastUpdateTime }) => {
+  const expiries = conditions.flatMap(({ type, lastUpdateTime }) => {
     if (!lastUpdateTime || !['Approved', 'Denied', 'Failed'].includes(type)) return [];
     const isFinished = type !== 'Approved' || certificate;
-    return [parseTime(lastUpdateTime) + (isFinished ? KEPT_MS.finished : KEPT_MS.unfinished)];
+    return [parseTime(lastUpdateTime) + (isFinished ? RETENTION_MS.finished : RETENTION_MS.unfinished)];
   });
-  if (certificate && has(request, 'Approved')) ends.push(certificateExpiryMs(certificate));
-  return Math.min(...ends);
+  if (certificate && has(request, 'Approved')) expiries.push(certificateExpiryMs(certificate));
+  return Math.min(...expiries);
 }

@@ -86,11 +86,11 @@ export class SecretTokensController implements Controller {
 
   /** Returns the ServiceAccount's UID. Falls back to the store, because the view may not have a new account yet. */
   async #accountOf({ account, accountUid }: TokenSecret, client: ResourceClient): Promise<string | undefined> {
-    const isMeant = (uid: string | undefined) => uid !== undefined && (!accountUid || accountUid === uid);
+    const matches = (uid: string | undefined) => uid !== undefined && (!accountUid || accountUid === uid);
     const seen = this.#accounts.get(account)?.uid;
-    if (isMeant(seen)) return seen;
+    if (matches(seen)) return seen;
     const stored = (await client.read(ACCOUNTS, account))?.object.metadata.uid;
-    return isMeant(stored) ? stored : undefined;
+    return matches(stored) ? stored : undefined;
   }
 
   async #fill(

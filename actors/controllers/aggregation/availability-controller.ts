@@ -35,7 +35,7 @@ import {
 } from './availability.js';
 
 /** Probe interval. A server can stop responding without any change to its Service. */
-const LOOK_MS = 30_000;
+const CHECK_INTERVAL_MS = 30_000;
 const SOON_MS = 5_000;
 /** Attempts per probe, because one of several endpoints may be down. */
 const TRIES = 3;
@@ -55,8 +55,8 @@ const registeredView: ViewSpec<Registered> = {
   project(object) {
     const { metadata, spec, status }: ApiService = object;
     const api = parseRemoteApi(object);
-    const isSaid = conditionOf(status?.conditions, 'Available')?.reason === LOCAL.reason;
-    return api || !isSaid ? { uid: metadata.uid, api, spec } : undefined;
+    const isSpecified = conditionOf(status?.conditions, 'Available')?.reason === LOCAL.reason;
+    return api || !isSpecified ? { uid: metadata.uid, api, spec } : undefined;
   },
   indexes: { service: ({ api }) => (api ? [serviceKeyOf(api)] : []) },
 };
@@ -110,7 +110,7 @@ export class AvailabilityController implements Controller {
       return conditions === status?.conditions ? undefined : { ...status, conditions: [...conditions] };
     });
     if (!api) return done;
-    return again(found.status === 'True' ? LOOK_MS : SOON_MS);
+    return again(found.status === 'True' ? CHECK_INTERVAL_MS : SOON_MS);
   }
 
   async #check(api: RemoteApi): Promise<Availability> {
@@ -122,17 +122,17 @@ export class AvailabilityController implements Controller {
   async #probe(api: RemoteApi): Promise<Availability> {
     const path = `/apis/${api.apiVersion}`;
     const url = `https://${serverNameOf(api)}:${api.service.port}${path}`;
-    let why = '';
+    let reason = '';
     for (let tries = 0; tries < TRIES; tries++) {
       try {
         const { status } = await this.servers.ask(api, path, AGGREGATOR);
         if (status >= 200 && status < 300) return PASSED;
-        why = `bad status from ${url}: ${status}`;
+        reason = `bad status from ${url}: ${status}`;
       } catch (error) {
-        why = messageOf(error);
+        reason = messageOf(error);
       }
     }
-    return failedDiscovery(`failing or missing response from ${url}: ${why}`);
+    return failedDiscovery(`failing or missing response from ${url}: ${reason}`);
   }
 
   /** Opens the views of Services and EndpointSlices lazily, because most clusters have no remote API. */

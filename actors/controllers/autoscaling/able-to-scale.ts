@@ -8,11 +8,11 @@ const ableToScale = (status: ScalingCondition['status'], reason: string, message
 const others = ({ conditions }: Decision): ScalingCondition[] =>
   conditions.filter(({ type }) => type !== 'AbleToScale');
 
-/** The decision when the target's scale could not be read. `why` is the error message. */
-export function withoutTarget(current: number, why: string): Decision {
-  const message = `the HPA controller was unable to get the target's current scale: ${why}`;
+/** The decision when the target's scale could not be read. `reason` is the error message. */
+export function withoutTarget(current: number, reason: string): Decision {
+  const message = `the HPA controller was unable to get the target's current scale: ${reason}`;
   const conditions = [ableToScale('False', 'FailedGetScale', message)];
-  return { replicas: current, why: '', isFailed: true, conditions, warnings: [['FailedGetScale', why]] };
+  return { replicas: current, why: '', isFailed: true, conditions, warnings: [['FailedGetScale', reason]] };
 }
 
 export function withUnchangedScale(decision: Decision): Decision {
@@ -26,14 +26,14 @@ export function withSuccessfulRescale(decision: Decision): Decision {
   return { ...decision, conditions: [ableToScale('True', 'SucceededRescale', message), ...others(decision)] };
 }
 
-export function withFailedRescale(decision: Decision, why: string): Decision {
+export function withFailedRescale(decision: Decision, problem: string): Decision {
   const { replicas, why: reason, warnings = [] } = decision;
-  const message = `the HPA controller was unable to update the target scale: ${why}`;
+  const message = `the HPA controller was unable to update the target scale: ${problem}`;
   return {
     ...decision,
     why: '',
     isFailed: true,
     conditions: [ableToScale('False', 'FailedUpdateScale', message), ...others(decision)],
-    warnings: [...warnings, ['FailedRescale', `New size: ${replicas}; reason: ${reason}; error: ${why}`]],
+    warnings: [...warnings, ['FailedRescale', `New size: ${replicas}; reason: ${reason}; error: ${problem}`]],
   };
 }

@@ -26,20 +26,28 @@ export interface MeasuredTarget extends Measured {
 
 type Values = Exclude<AdapterResponse, { why: string }>;
 
-const isFailure = (told: AdapterResponse): told is { readonly why: string } => 'why' in told;
+const isFailure = (response: AdapterResponse): response is { readonly why: string } => 'why' in response;
 
-export function adapterOutcome(metric: IMetricSpec, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
+export function adapterOutcome(
+  metric: IMetricSpec,
+  measured: MeasuredTarget,
+  response: AdapterResponse,
+): MetricOutcome {
   const { pods, object, external } = metric;
-  if (pods) return ofPods(pods, measured, told);
-  if (object) return ofObject(object, measured, told);
-  return ofExternal(external!, measured, told);
+  if (pods) return ofPods(pods, measured, response);
+  if (object) return ofObject(object, measured, response);
+  return ofExternal(external!, measured, response);
 }
 
-function ofPods({ metric, target }: IPodsMetricSource, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
+function ofPods(
+  { metric, target }: IPodsMetricSource,
+  measured: MeasuredTarget,
+  response: AdapterResponse,
+): MetricOutcome {
   const failed = (message: string) => failure('FailedGetPodsMetric', message, 'pods metric value');
-  if (isFailure(told)) return failed(`unable to get metric ${metric.name}: ${told.why}`);
+  if (isFailure(response)) return failed(`unable to get metric ${metric.name}: ${response.why}`);
   try {
-    const byName = new Map(told.map(({ name, milli }) => [name, milli]));
+    const byName = new Map(response.map(({ name, milli }) => [name, milli]));
     const { replicas, current } = proposalByName(target.averageValue ?? 0, byName, measured);
     const status = { type: 'Pods', pods: { metric, current } };
     return { replicas, name: `pods metric ${metric.name}`, status };
@@ -49,34 +57,34 @@ function ofPods({ metric, target }: IPodsMetricSource, measured: MeasuredTarget,
   }
 }
 
-function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
+function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, response: AdapterResponse): MetricOutcome {
   const { metric, describedObject, target } = source;
   const { kind, name } = describedObject;
   const isShared = target.averageValue !== undefined;
   const what = `object metric value${isShared ? `: failed to get ${metric.name} object metric` : ''}`;
   const failed = (message: string) => failure('FailedGetObjectMetric', message, what);
   // The odd order of the message's parts matches Kubernetes.
-  const refused = (why: string) =>
-    failed(`unable to get metric ${metric.name}: ${kind} on ${measured.namespace} ${name}/${why}`);
-  if (isFailure(told)) return refused(told.why);
-  const proposed = proposalOf(target, told, measured);
+  const refused = (reason: string) =>
+    failed(`unable to get metric ${metric.name}: ${kind} on ${measured.namespace} ${name}/${reason}`);
+  if (isFailure(response)) return refused(response.why);
+  const proposed = proposalOf(target, response, measured);
   if (typeof proposed === 'string') return failed(proposed);
   const { replicas, current } = proposed;
   const called = isShared ? externalMetricName(metric) : `${kind} metric ${metric.name}`;
   return { replicas, name: called, status: { type: 'Object', object: { describedObject, metric, current } } };
 }
 
-function ofExternal(source: IExternalMetricSource, measured: MeasuredTarget, told: AdapterResponse): MetricOutcome {
+function ofExternal(source: IExternalMetricSource, measured: MeasuredTarget, response: AdapterResponse): MetricOutcome {
   const { metric, target } = source;
   const { name, selector } = metric;
   const inner = target.averageValue === undefined ? `external metric ${name}` : `${name} external metric`;
   const failed = (message: string) =>
     failure('FailedGetExternalMetric', message, `${name} external metric value: failed to get ${inner}`);
-  if (isFailure(told))
+  if (isFailure(response))
     return failed(
-      `unable to get external metric ${measured.namespace}/${name}/${formatGoSelector(selector)}: ${told.why}`,
+      `unable to get external metric ${measured.namespace}/${name}/${formatGoSelector(selector)}: ${response.why}`,
     );
-  const proposed = proposalOf(target, told, measured);
+  const proposed = proposalOf(target, response, measured);
   if (typeof proposed === 'string') return failed(proposed);
   const { replicas, current } = proposed;
   return { replicas, name: externalMetricName(metric), status: { type: 'External', external: { metric, current } } };

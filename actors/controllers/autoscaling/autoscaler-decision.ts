@@ -95,11 +95,11 @@ export function decideByMetrics(
     memory,
     nowMs,
   );
-  const why = proposed > current ? `${name} above target` : 'All metrics below target';
+  const problem = proposed > current ? `${name} above target` : 'All metrics below target';
   const found = `the HPA was able to successfully calculate a replica count from ${name}`;
   return {
     replicas,
-    why: replicas === current ? '' : why,
+    why: replicas === current ? '' : problem,
     conditions: [
       { type: 'AbleToScale', status: 'True', reason: able[0], message: able[1] },
       { type: 'ScalingActive', status: 'True', reason: 'ValidMetricFound', message: found },
@@ -119,12 +119,12 @@ function failed(
 ): Decision {
   const { reason = '', message = '', whole = '' } = failures[0] ?? {};
   const summary = `invalid metrics (${failures.length} invalid out of ${count}), first error is: ${whole}`;
-  const why = `the HPA was unable to compute the replica count: ${message}`;
+  const problem = `the HPA was unable to compute the replica count: ${message}`;
   return {
     replicas,
     why: '',
     isFailed: true,
-    conditions: [{ type: 'ScalingActive', status: 'False', reason, message: why }],
+    conditions: [{ type: 'ScalingActive', status: 'False', reason, message: problem }],
     metrics: seen.metrics,
     warnings: [...seen.warnings, ['FailedComputeMetricsReplicas', summary]],
   };

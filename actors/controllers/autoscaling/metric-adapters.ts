@@ -32,11 +32,11 @@ export class MetricAdapters {
   ) {}
 
   /** Fetches a metric's values. Never rejects: a failure is returned as `why`. */
-  async told(metric: IMetricSpec, asking: Omit<QueryTarget, 'resourceOf'>): Promise<AdapterResponse> {
+  async told(metric: IMetricSpec, target: Omit<QueryTarget, 'resourceOf'>): Promise<AdapterResponse> {
     const api = metric.external ? 'external' : 'custom';
     try {
       const resourceOf: QueryTarget['resourceOf'] = (apiVersion, kind) => this.#resourceOf(apiVersion, kind);
-      const question = buildMetricQuery(metric, { ...asking, resourceOf });
+      const question = buildMetricQuery(metric, { ...target, resourceOf });
       const { items = [] } = question ? await this.#request(question) : {};
       if (metric.object && items.length !== 1)
         throw new Error(`the custom metrics API server returned ${items.length} results when we asked for exactly one`);
@@ -51,8 +51,8 @@ export class MetricAdapters {
     const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
     const definition = this.kinds.byGroupAndKind(group, kind);
     if (definition) return group ? `${definition.plural}.${group}` : definition.plural;
-    const why = `no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`;
-    throw new Error(`unable to map kind ${group ? `${kind}.${group}` : kind} to resource: ${why}`);
+    const reason = `no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`;
+    throw new Error(`unable to map kind ${group ? `${kind}.${group}` : kind} to resource: ${reason}`);
   }
 
   async #request({ api, path, about }: MetricQuery): Promise<MetricValueList> {
@@ -87,11 +87,11 @@ function messageIn(body: Buffer): string | undefined {
 
 /** Returns the message that Kubernetes clients produce for a response that is not a Status. */
 function statusMessage(status: number, about: string): string {
-  const why =
+  const reason =
     status === 404
       ? 'the server could not find the requested resource'
       : status === 503
         ? 'the server is currently unable to handle the request'
         : `the server responded with the status code ${status} but did not return more information`;
-  return `${why} (get ${about})`;
+  return `${reason} (get ${about})`;
 }

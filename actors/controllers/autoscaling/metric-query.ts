@@ -26,8 +26,8 @@ function question(
   segments: readonly string[],
   query: Readonly<Record<string, string>>,
 ): MetricQuery {
-  const asked = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== '')).toString();
-  const path = `/namespaces/${segments.map(encodeURIComponent).join('/')}${asked && `?${asked}`}`;
+  const queryString = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== '')).toString();
+  const path = `/namespaces/${segments.map(encodeURIComponent).join('/')}${queryString && `?${queryString}`}`;
   const [, resource, name] = segments;
   return { api, path, about: `${resource}.${api}.metrics.k8s.io${name === undefined ? '' : ` ${name}`}` };
 }

@@ -57,7 +57,7 @@ const autoscalersView: ViewSpec<HorizontalPodAutoscaler> = {
 };
 
 /** Returns the error's message. Rethrows transient errors, so that the key is retried. */
-function whyNone(error: unknown): string {
+function findNoneReason(error: unknown): string {
   if (error instanceof StatusError && [503, 504].includes(error.code)) throw error;
   return messageOf(error);
 }
@@ -109,7 +109,7 @@ export class PodAutoscaler implements Controller {
       this.#forget(key);
       return done;
     }
-    const target = await targetOf(autoscaler, this.kinds, client).catch(whyNone);
+    const target = await targetOf(autoscaler, this.kinds, client).catch(findNoneReason);
     const current = typeof target === 'string' ? (autoscaler.status?.currentReplicas ?? 0) : target.replicas;
     const decision =
       typeof target === 'string'

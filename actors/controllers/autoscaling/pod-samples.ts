@@ -64,12 +64,12 @@ export function samplesBy(
 export function samplesOf(
   pods: readonly MeteredPod[],
   usages: ReadonlyMap<string, PodUsage>,
-  asked: RequestedResource,
+  requested: RequestedResource,
   nowMs: number,
 ): Samples {
   const usedBy = (pod: MeteredPod) => {
     const usage = usages.get(pod.uid);
-    return usage && amountOf(usage, asked);
+    return usage && amountOf(usage, requested);
   };
-  return samplesBy(pods, usedBy, (pod) => asked.resource === 'cpu' && isStarting(pod, usages.get(pod.uid)!, nowMs));
+  return samplesBy(pods, usedBy, (pod) => requested.resource === 'cpu' && isStarting(pod, usages.get(pod.uid)!, nowMs));
 }

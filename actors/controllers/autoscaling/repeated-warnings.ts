@@ -5,8 +5,8 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { InvolvedObject, ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 
-const AGAIN_MS = 5 * 60_000;
-const REMEMBERED_MAX = 10_000;
+const RETRY_MS = 5 * 60_000;
+const CACHED_MAX = 10_000;
 
 export class RepeatedWarnings {
   /** When each warning was last recorded. */
@@ -20,8 +20,8 @@ export class RepeatedWarnings {
   tell(about: InvolvedObject, reason: string, message: string): void {
     const id = `${about.metadata.uid} ${reason} ${message}`;
     const nowMs = this.clock.monotonic();
-    if (nowMs - (this.#recordedMs.get(id) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
-    if (this.#recordedMs.size >= REMEMBERED_MAX) this.#recordedMs.clear();
+    if (nowMs - (this.#recordedMs.get(id) ?? Number.NEGATIVE_INFINITY) < RETRY_MS) return;
+    if (this.#recordedMs.size >= CACHED_MAX) this.#recordedMs.clear();
     this.#recordedMs.set(id, nowMs);
     this.events.record(about, 'Warning', reason, message);
   }

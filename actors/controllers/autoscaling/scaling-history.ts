@@ -1,7 +1,7 @@
 /** A target's recent proposals and rescales. The history is held in memory and lost on restart. Pure. */
 
 /** The longest stabilization window or policy period that an autoscaler may specify. */
-const KEPT_MS = 3_600_000;
+const RETENTION_MS = 3_600_000;
 
 interface Proposed {
   readonly replicas: number;
@@ -32,11 +32,11 @@ export function initialHistory(replicas: number, lastScaleMs: number | undefined
 export function withProposal({ proposals, changes }: ScalingHistory, replicas: number, atMs: number): ScalingHistory {
   const last = proposals.at(-1);
   const others = last?.replicas === replicas ? proposals.slice(0, -1) : proposals;
-  return { changes, proposals: [...others.filter((one) => atMs - one.atMs <= KEPT_MS), { replicas, atMs }] };
+  return { changes, proposals: [...others.filter((one) => atMs - one.atMs <= RETENTION_MS), { replicas, atMs }] };
 }
 
 export function withChange({ proposals, changes }: ScalingHistory, replicas: number, atMs: number): ScalingHistory {
-  return { proposals, changes: [...changes.filter((one) => atMs - one.atMs <= KEPT_MS), { replicas, atMs }] };
+  return { proposals, changes: [...changes.filter((one) => atMs - one.atMs <= RETENTION_MS), { replicas, atMs }] };
 }
 
 /** Returns the proposals made in the last `seconds`. */

@@ -57,8 +57,8 @@ export function applyScalingRules(
   const { current, proposed } = sizes;
   const { scaleUp = {}, scaleDown = {} } = behavior ?? {};
   const stable = behavior ? stabilized(scaleUp, scaleDown, sizes, memory, nowMs) : highestRecent(sizes, memory, nowMs);
-  const late = behavior && proposed >= current ? GROWS_LATER : SHRINKS_LATER;
-  const able = stable === proposed ? READY : late;
+  const stabilizedCondition = behavior && proposed >= current ? GROWS_LATER : SHRINKS_LATER;
+  const able = stable === proposed ? READY : stabilizedCondition;
   const growth = behavior ? limitOf(scaleUp, 1, current, memory, nowMs) : Math.max(2 * current, 4);
   const shrinkage = behavior ? limitOf(scaleDown, -1, current, memory, nowMs) : 0;
   const [replicas, limit] = bounded(stable, sizes, growth, shrinkage);
@@ -88,10 +88,10 @@ function bounded(
   growth: number,
   shrinkage: number,
 ): [number, ConditionReason] {
-  const [most, whyMost] = max > growth ? [Math.max(growth, current), GROWS_TOO_FAST] : [max, TOO_MANY];
-  const [least, whyLeast] = min < shrinkage ? [Math.min(shrinkage, current), SHRINKS_TOO_FAST] : [min, TOO_FEW];
-  if (wanted > most) return [most, whyMost];
-  if (wanted < least) return [least, whyLeast];
+  const [most, maxReason] = max > growth ? [Math.max(growth, current), GROWS_TOO_FAST] : [max, TOO_MANY];
+  const [least, minReason] = min < shrinkage ? [Math.min(shrinkage, current), SHRINKS_TOO_FAST] : [min, TOO_FEW];
+  if (wanted > most) return [most, maxReason];
+  if (wanted < least) return [least, minReason];
   return [wanted, IN_RANGE];
 }
 

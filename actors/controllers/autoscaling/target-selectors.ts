@@ -41,19 +41,19 @@ export class TargetSelectors {
   of(pods: readonly MeteredPod[]): ReadonlySet<ObjectKey> {
     const found = new Set<ObjectKey>();
     for (const { namespace, labels = {} } of pods) {
-      const places = Object.entries(labels).map(([label, value]) => labelIndexKey(namespace, label, value));
-      for (const place of [labelIndexKey(namespace), ...places])
-        for (const key of this.#byPlace.get(place) ?? []) if (this.#known.get(key)?.matches(labels)) found.add(key);
+      const indexKeys = Object.entries(labels).map(([label, value]) => labelIndexKey(namespace, label, value));
+      for (const indexKey of [labelIndexKey(namespace), ...indexKeys])
+        for (const key of this.#byPlace.get(indexKey) ?? []) if (this.#known.get(key)?.matches(labels)) found.add(key);
     }
     return found;
   }
 
   forget(autoscaler: ObjectKey): void {
-    const place = this.#known.get(autoscaler)?.place ?? '';
+    const indexKey = this.#known.get(autoscaler)?.place ?? '';
     this.#known.delete(autoscaler);
-    const keys = this.#byPlace.get(place);
+    const keys = this.#byPlace.get(indexKey);
     keys?.delete(autoscaler);
-    if (keys?.size === 0) this.#byPlace.delete(place);
+    if (keys?.size === 0) this.#byPlace.delete(indexKey);
   }
 
   #learn(autoscaler: ObjectKey, namespace: string, text: string): Selecting {

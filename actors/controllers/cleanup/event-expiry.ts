@@ -17,7 +17,7 @@ const EVENT_TTL_MS = 3_600_000;
 const ROUND_MS = 30_000;
 /** Events per batch. This bounds how long the scan blocks the process. */
 const LOOK_MAX = 1_000;
-const NEXT_LOOK_MS = 50;
+const NEXT_CHECK_MS = 50;
 const CREATED = Buffer.from('"creationTimestamp":"');
 const TIME_LENGTH = '2026-01-01T00:00:00Z'.length;
 
@@ -51,7 +51,7 @@ export class EventExpiry {
       unlessGone(this.client.delete('events', key, { preconditions: { uid, resourceVersion } }, { isExpiry: true }));
     await inBatches(expired, forget).catch(() => undefined); // The next scan retries failed deletes.
     if (isLast) this.start();
-    else this.#after(NEXT_LOOK_MS, () => void this.#sweep(events));
+    else this.#after(NEXT_CHECK_MS, () => void this.#sweep(events));
   }
 
   #nextExpired(events: Iterator<CacheEntry>): { expired: CacheEntry[]; isLast: boolean } {

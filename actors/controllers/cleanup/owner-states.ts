@@ -83,14 +83,14 @@ export class OwnerStates {
     if (seen) return seen;
     const id = `${address.type}/${address.key}/${owner.uid}`;
     if (this.#gone.has(id)) return 'gone';
-    let asked = this.#pendingReads.get(id);
-    if (!asked) {
-      asked = this.#readOwner(address.type, address.key, owner.uid, id, client).finally(() =>
+    let pendingRead = this.#pendingReads.get(id);
+    if (!pendingRead) {
+      pendingRead = this.#readOwner(address.type, address.key, owner.uid, id, client).finally(() =>
         this.#pendingReads.delete(id),
       );
-      this.#pendingReads.set(id, asked);
+      this.#pendingReads.set(id, pendingRead);
     }
-    return asked;
+    return pendingRead;
   }
 
   async #readOwner(type: string, key: ObjectKey, uid: string, id: string, client: ResourceClient): Promise<OwnerState> {

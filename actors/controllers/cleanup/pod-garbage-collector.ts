@@ -108,11 +108,11 @@ export class PodGarbageCollector implements Controller {
     }
   }
 
-  async #remove(pod: PodItem, client: ResourceClient, why?: Partial<Condition>): Promise<void> {
+  async #remove(pod: PodItem, client: ResourceClient, reason?: Partial<Condition>): Promise<void> {
     const { key, uid } = pod;
     if (!isFinished(pod)) {
       const now = formatTime(this.#context.clock.now());
-      await unlessGone(client.updateStatus<Pod>('pods', key, uid, (newest) => failedStatus(newest, now, why)));
+      await unlessGone(client.updateStatus<Pod>('pods', key, uid, (newest) => failedStatus(newest, now, reason)));
     }
     await unlessGone(client.delete('pods', key, { preconditions: { uid }, gracePeriodSeconds: 0 }));
   }
@@ -120,11 +120,11 @@ export class PodGarbageCollector implements Controller {
 
 const NODE_GONE = { reason: 'DeletionByPodGC', message: 'PodGC: node no longer exists' };
 
-/** Returns the status with phase Failed. If `why` is given, it is set as the DisruptionTarget condition. */
-function failedStatus({ metadata, status }: Pod, now: string, why?: Partial<Condition>): Pod['status'] {
-  if (!why) return { ...status, phase: 'Failed' };
+/** Returns the status with phase Failed. If `reason` is given, it is set as the DisruptionTarget condition. */
+function failedStatus({ metadata, status }: Pod, now: string, reason?: Partial<Condition>): Pod['status'] {
+  if (!reason) return { ...status, phase: 'Failed' };
   const observed = metadata.generation ? { observedGeneration: metadata.generation } : {};
-  const target: Condition = { type: 'DisruptionTarget', status: 'True', ...why, ...observed };
+  const target: Condition = { type: 'DisruptionTarget', status: 'True', ...reason, ...observed };
   const conditions = setCondition(status?.conditions as never, target, now);
   return { ...status, phase: 'Failed', conditions } as unknown as Pod['status'];
 }

@@ -19,8 +19,8 @@ import { inBatches } from '../in-batches.js';
 import { objectsView } from '../object-view.js';
 import { unlessGone } from '../write-errors.js';
 
-const LOOK_AGAIN_MS = 250;
-const LOOK_AGAIN_MAX_MS = 30_000;
+const RECHECK_MS = 250;
+const RECHECK_MAX_MS = 30_000;
 
 export class CustomCleanupController implements Controller {
   readonly name = 'customresourcedefinition-finalizer';
@@ -57,7 +57,7 @@ export class CustomCleanupController implements Controller {
   /** Waits a tenth of the time elapsed so far, within bounds, because a finalizer can block for days. */
   #waitMs(since: string): number {
     const tenth = (this.#context.clock.now() - parseTime(since)) / 10;
-    return Math.min(Math.max(tenth, LOOK_AGAIN_MS), LOOK_AGAIN_MAX_MS);
+    return Math.min(Math.max(tenth, RECHECK_MS), RECHECK_MAX_MS);
   }
 
   /** Closes the type to new objects and deletes the existing ones. Returns true if none remain. */

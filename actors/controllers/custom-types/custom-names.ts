@@ -27,15 +27,15 @@ export function checkNameConflicts(
   const shortNames = (names.shortNames ?? [])
     .filter((name) => !before.shortNames?.includes(name))
     .map((name) => taken(name, undefined, resources))
-    .filter((why) => why !== undefined);
-  const refusals = {
+    .filter((reason) => reason !== undefined);
+  const rejections = {
     plural: taken(names.plural, before.plural, resources),
     singular: taken(names.singular, before.singular, resources),
     shortNames: shortNames.length > 1 ? `[${shortNames.join(', ')}]` : shortNames[0],
     kind: taken(names.kind, before.kind, kinds),
     listKind: taken(names.listKind, before.listKind, kinds),
   };
-  const refused = Object.entries(refusals).filter(([, why]) => why !== undefined);
+  const refused = Object.entries(rejections).filter(([, reason]) => reason !== undefined);
   const kept = Object.fromEntries(refused.map(([field]) => [field, before[field as keyof DefinitionNames]]));
   const last = refused.at(-1);
   return {

@@ -95,14 +95,14 @@ export function budgetStatus(
 }
 
 /** The status when the budget cannot be computed. It allows no disruptions. */
-export function failedStatus(budget: PodDisruptionBudget, why: string, nowMs: number): BudgetStatus {
+export function failedStatus(budget: PodDisruptionBudget, reason: string, nowMs: number): BudgetStatus {
   const status = statusOf(budget);
   const condition: Condition = {
     type: DISRUPTION_ALLOWED,
     status: 'False',
     ...(status.observedGeneration ? { observedGeneration: status.observedGeneration } : {}),
     reason: SYNC_FAILED,
-    message: why,
+    message: reason,
   };
   const conditions = setCondition(status.conditions, condition, formatTime(nowMs));
   return { ...status, disruptionsAllowed: 0, conditions };

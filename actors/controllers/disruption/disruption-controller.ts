@@ -29,7 +29,7 @@ const UNMANAGED =
   'were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.';
 
 /** Retry interval after a failure. The pods' controller may be defined, or report its scale, only later. */
-const FAILED_AGAIN_MS = 30_000;
+const FAILURE_RETRY_MS = 30_000;
 
 /** A pod's controller cannot be found, so the budget cannot be computed. */
 class UnknownScale extends Error {}
@@ -81,7 +81,7 @@ export class DisruptionController implements Controller {
     const status = await this.#statusOf(budget, pods, disrupted, nowMs, client);
     for (const pod of disrupted.overdue) this.#reportOverdue(pod, budget);
     if (!deepEqual(status, budget.status)) await this.#write(budget, status, client);
-    if (status.conditions?.some(({ reason }) => reason === SYNC_FAILED)) return again(FAILED_AGAIN_MS);
+    if (status.conditions?.some(({ reason }) => reason === SYNC_FAILED)) return again(FAILURE_RETRY_MS);
     return Number.isFinite(disrupted.nextMs) ? again(disrupted.nextMs - nowMs + 1) : done;
   }
 
@@ -107,8 +107,8 @@ export class DisruptionController implements Controller {
       return budgetStatus(budget, pods, expectationOf(budget, pods.length, scale), disrupted, nowMs);
     } catch (error) {
       if (!(error instanceof UnknownScale || error instanceof InternalError)) throw error;
-      const why = `Failed to calculate the number of expected pods: ${error.message}`;
-      this.#context.events.record(budget, 'Warning', 'CalculateExpectedPodCountFailed', why);
+      const reason = `Failed to calculate the number of expected pods: ${error.message}`;
+      this.#context.events.record(budget, 'Warning', 'CalculateExpectedPodCountFailed', reason);
       return failedStatus(budget, error.message, nowMs);
     }
   }

@@ -17,8 +17,8 @@ function discoveryFailure(unavailable: readonly string[]): Condition {
   if (unavailable.length === 0)
     return { type, status: 'False', reason: 'ResourcesDiscovered', message: 'All resources successfully discovered' };
   const list = unavailable.toSorted().map((name) => `${name}: stale GroupVersion discovery: ${name}`);
-  const why = `unable to retrieve the complete list of server APIs: ${list.join(', ')}`;
-  const message = `Discovery failed for some groups, ${unavailable.length} failing: ${why}`;
+  const reason = `unable to retrieve the complete list of server APIs: ${list.join(', ')}`;
+  const message = `Discovery failed for some groups, ${unavailable.length} failing: ${reason}`;
   return { type, status: 'True', reason: 'DiscoveryFailed', message };
 }
 

@@ -25,9 +25,9 @@ import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
 
 const FINALIZER = 'kubernetes';
-const LOOK_AGAIN_MS = 500;
+const RECHECK_MS = 500;
 /** Retry interval while an aggregated API is unavailable. Another controller probes it, and it may never return. */
-const AWAY_MS = 5_000;
+const UNAVAILABLE_MS = 5_000;
 /** How long a deleted namespace's guards stay closed. No admitted write is in flight for longer. */
 const SHUT_MS = 24 * 3_600_000;
 
@@ -84,7 +84,7 @@ export class NamespaceController implements Controller {
       return done;
     }
     await this.#writeConditions(namespace, remains, client);
-    return again(isEmpty(remains) ? AWAY_MS : LOOK_AGAIN_MS);
+    return again(isEmpty(remains) ? UNAVAILABLE_MS : RECHECK_MS);
   }
 
   /**

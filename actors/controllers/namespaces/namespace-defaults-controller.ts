@@ -104,8 +104,8 @@ export class NamespaceDefaultsController implements Controller {
     try {
       await client.create(this.wanted.type, this.wanted.make(namespace) as never);
     } catch (error) {
-      const isThere = error instanceof StatusError && error.reason === 'AlreadyExists';
-      if (!isThere && !isNamespaceTerminating(error)) throw error;
+      const isPresent = error instanceof StatusError && error.reason === 'AlreadyExists';
+      if (!isPresent && !isNamespaceTerminating(error)) throw error;
     }
   }
 }

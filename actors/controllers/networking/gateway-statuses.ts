@@ -83,7 +83,7 @@ const policies = seen(backendPolicyFeed);
 const routes = routeFeeds.map((feed) => seen(feed));
 
 /** Only ConfigMaps with a `ca.crt` entry, which very few have. */
-const authoritiesView: ViewSpec<ParsedCaBundle> = {
+const caBundlesView: ViewSpec<ParsedCaBundle> = {
   type: 'configmaps',
   project(object) {
     const { data } = object as ConfigMap;
@@ -139,7 +139,7 @@ export class GatewayStatuses {
       gateways: await views.of(gateways),
       sets: isDefined(listenerSets.type) ? [await views.of(listenerSets)] : [],
       policies: isDefined(policies.type) ? [await views.of(policies)] : [],
-      authorities: await views.of(authoritiesView),
+      authorities: await views.of(caBundlesView),
       routes: await Promise.all(routes.filter(({ type }) => isDefined(type)).map((route) => views.of(route))),
       grants: await views.of<GrantItem>(grantFeed),
       labels: await views.of<Labels>(namespaceLabelFeed),
@@ -148,14 +148,14 @@ export class GatewayStatuses {
       secrets: await views.of(secretsView),
       nodes: await views.of(proxyNodesView),
     };
-    const ends = Object.values(opened)
+    const unsubscribers = Object.values(opened)
       .flat()
       .map((view: View<unknown>) =>
         view.onChange(({ before, after }) => {
           if (!deepEqual(before, after)) wake();
         }),
       );
-    return new GatewayStatuses(opened, context, records, ends);
+    return new GatewayStatuses(opened, context, records, unsubscribers);
   }
 
   stop(): void {
@@ -202,8 +202,8 @@ export class GatewayStatuses {
     // A Gateway that has moved to another class loses its Service.
     const wanted = new Map<ObjectKey, WantedService>(Array.from(all.all(), ([key, { object }]) => [key, { object }]));
     for (const [key, { object }] of own.all())
-      await this.#writeStatus(client, own.type, key, object, (status: GatewayStatus | undefined, saying) =>
-        classStatus(status, saying, object['spec']?.parametersRef),
+      await this.#writeStatus(client, own.type, key, object, (status: GatewayStatus | undefined, stamp) =>
+        classStatus(status, stamp, object['spec']?.parametersRef),
       );
     for (const [key, { object, item }] of ours) {
       const listeners = plan.resolvedListeners.filter(({ gateway }) => gateway === key);
@@ -216,12 +216,12 @@ export class GatewayStatuses {
         if (set?.gateway !== key) continue;
         const seenThere = listeners.filter(({ owner }) => owner === `ListenerSet/${name}`);
         if (isSetAccepted(set, seenThere)) accepted += 1;
-        await this.#writeStatus(client, type, name, one, (status: GatewayStatus | undefined, saying) =>
-          listenerSetStatus(set, seenThere, isOpen, status, saying),
+        await this.#writeStatus(client, type, name, one, (status: GatewayStatus | undefined, stamp) =>
+          listenerSetStatus(set, seenThere, isOpen, status, stamp),
         );
       }
-      await this.#writeStatus(client, all.type, key, object, (status: GatewayStatus | undefined, saying) =>
-        gatewayStatus(plan.gateways.get(key)!, listeners, addresses, accepted, status, saying),
+      await this.#writeStatus(client, all.type, key, object, (status: GatewayStatus | undefined, stamp) =>
+        gatewayStatus(plan.gateways.get(key)!, listeners, addresses, accepted, status, stamp),
       );
       this.#warnings.ofNodes(object, listeners, serving);
       const isPooled = this.views.owned.get(gatewayServiceKey(key))?.isPooled ?? false;
@@ -230,18 +230,18 @@ export class GatewayStatuses {
     }
     for (const { type, key, object, name } of routesOf) {
       const parents = plan.parents.get(name) ?? [];
-      await this.#writeStatus(client, type, key, object, (status: RouteStatus | undefined, saying) =>
-        routeStatus(parents, status, saying),
+      await this.#writeStatus(client, type, key, object, (status: RouteStatus | undefined, stamp) =>
+        routeStatus(parents, status, stamp),
       );
     }
     for (const { type, key, object } of policiesOf)
-      await this.#writeStatus(client, type, key, object, (status: StoredPolicyStatus | undefined, saying) =>
-        policyStatus(plan.policies.get(key)!, status, saying),
+      await this.#writeStatus(client, type, key, object, (status: StoredPolicyStatus | undefined, stamp) =>
+        policyStatus(plan.policies.get(key)!, status, stamp),
       );
     // Services are written last, because webhooks and quotas may reject them.
     for (const [key, one] of wanted) await this.#reconcileService(client, key, one);
-    const [refusal] = this.#rejections;
-    if (refusal) throw refusal;
+    const [rejection] = this.#rejections;
+    if (rejection) throw rejection;
   }
 
   async #writeStatus<Status>(
@@ -249,18 +249,18 @@ export class GatewayStatuses {
     type: string,
     key: ObjectKey,
     { metadata, status }: KubeObject,
-    next: (before: Status, saying: { generation: number; now: string }) => unknown,
+    next: (before: Status, stamp: { generation: number; now: string }) => unknown,
   ): Promise<void> {
-    const saying = { generation: metadata.generation ?? 1, now: formatTime(this.context.clock.now()) };
+    const stamp = { generation: metadata.generation ?? 1, now: formatTime(this.context.clock.now()) };
     const isEmpty = (one: unknown) => deepEqual(one, { parents: [] }) || deepEqual(one, { ancestors: [] });
-    const wanted = next(status as Status, saying);
+    const wanted = next(status as Status, stamp);
     if (deepEqual(wanted, status) || (status === undefined && isEmpty(wanted))) return;
-    const told = client.updateStatus<KubeObject>(type, key, metadata.uid, (now) =>
+    const updated = client.updateStatus<KubeObject>(type, key, metadata.uid, (now) =>
       now.metadata.generation === metadata.generation
-        ? (next(now['status'] as Status, saying) as KubeObject['status'])
+        ? (next(now['status'] as Status, stamp) as KubeObject['status'])
         : undefined,
     );
-    await unlessGone(told).catch((error: unknown) => {
+    await unlessGone(updated).catch((error: unknown) => {
       if (!(error instanceof StatusError && REFUSED.includes(error.code))) throw error;
       this.#rejections.push(error);
     });

@@ -31,7 +31,7 @@ const classesView: ViewSpec<IngressClassItem> = ingressClassFeed;
 const [WARNINGS, CLASS] = ['*', '+'];
 const CLASS_RECORD = 'cluster/ingress-class';
 /** Interval at which the switch is checked again, because another host may be started with `--edge on`. */
-const LOOK_AGAIN_MS = 60_000;
+const RECHECK_MS = 60_000;
 /** An Ingress is usually applied together with its Service. The delay avoids warning about one that follows shortly. */
 const WARN_AFTER_MS = 3_000;
 
@@ -89,7 +89,7 @@ export class IngressController implements Controller {
 
   async #makeClass(client: ResourceClient): Promise<Outcome> {
     const { records } = this;
-    if ((await readIngressProxySetting(records)) !== 'on') return again(LOOK_AGAIN_MS);
+    if ((await readIngressProxySetting(records)) !== 'on') return again(RECHECK_MS);
     const isDefault = ({ defaultSince }: IngressClassItem) => defaultSince !== undefined;
     await createClassOnce(
       { records, record: CLASS_RECORD, classes: this.#classes, isDefault, classOf: builtInIngressClass },

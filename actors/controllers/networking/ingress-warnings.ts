@@ -26,12 +26,12 @@ export class IngressWarnings {
   /** `wake` is called when a Service or Secret changes, which may resolve or add warnings. */
   static async open({ views, events }: ControllerContext, wake: () => void): Promise<IngressWarnings> {
     const [services, secrets] = await Promise.all([views.of(servicesView), views.of(secretsView)]);
-    const ends = [services, secrets].map((view: View<unknown>) =>
+    const unsubscribers = [services, secrets].map((view: View<unknown>) =>
       view.onChange(({ before, after }) => {
         if (!deepEqual(before, after)) wake();
       }),
     );
-    return new IngressWarnings(events, services, secrets, ends);
+    return new IngressWarnings(events, services, secrets, unsubscribers);
   }
 
   stop(): void {

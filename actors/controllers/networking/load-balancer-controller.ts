@@ -134,11 +134,11 @@ export class LoadBalancerController implements Controller {
     return new Set([...this.#slices.by('service', key)].flatMap(({ nodes }) => nodes));
   }
 
-  #warn(service: BalancedService, isServed: boolean, hurdles: readonly string[]): void {
+  #warn(service: BalancedService, isServed: boolean, blockers: readonly string[]): void {
     const [where, reason] = isServed
       ? ['not served on all nodes', 'PortsInUse']
       : ['Error syncing load balancer', 'SyncLoadBalancerFailed'];
-    this.#recordEvent(service, 'Warning', reason, `${where}: ${hurdles.slice(0, 5).join('; ')}`);
+    this.#recordEvent(service, 'Warning', reason, `${where}: ${blockers.slice(0, 5).join('; ')}`);
   }
 
   #recordEvent({ key, uid }: BalancedService, type: 'Normal' | 'Warning', reason: string, message: string): void {

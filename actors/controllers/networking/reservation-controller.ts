@@ -104,11 +104,11 @@ export class ReservationController implements Controller {
     return done;
   }
 
-  #waitMs(key: string, patienceMs: number): number {
+  #waitMs(key: string, graceMs: number): number {
     const nowMs = this.#context.clock.monotonic();
     const since = this.#since.get(key) ?? nowMs;
     this.#since.set(key, since);
-    return since + patienceMs - nowMs;
+    return since + graceMs - nowMs;
   }
 
   /**
@@ -142,7 +142,7 @@ export class ReservationController implements Controller {
     const { namespace, name } = splitKey(key);
     const service = { apiVersion: 'v1', kind: 'Service', metadata: { namespace, name, uid } };
     const reason = isAddress ? 'ClusterIPAlreadyAllocated' : 'PortAlreadyAllocated';
-    const words = `${isAddress ? 'Cluster IP' : 'Port'} ${what} was assigned to multiple services; please recreate service`;
-    this.#context.events.record(service, 'Warning', reason, words);
+    const message = `${isAddress ? 'Cluster IP' : 'Port'} ${what} was assigned to multiple services; please recreate service`;
+    this.#context.events.record(service, 'Warning', reason, message);
   }
 }

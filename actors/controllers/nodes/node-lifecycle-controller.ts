@@ -119,8 +119,8 @@ export class NodeLifecycleController implements Controller {
     let known = this.#known.get(name);
     if (known === undefined) this.#known.set(name, (known = now));
     // Ignore heartbeats from an earlier node with the same name.
-    const heard = Math.max(this.heartbeats.lastSeen(name) ?? known, known);
-    return Math.max(heard, this.#connectedSinceMs, this.heartbeats.inTouchSinceMs);
+    const lastSeenMs = Math.max(this.heartbeats.lastSeen(name) ?? known, known);
+    return Math.max(lastSeenMs, this.#connectedSinceMs, this.heartbeats.inTouchSinceMs);
   }
 
   async #syncNode({ name, uid, conditions }: NodeItem, client: ResourceClient): Promise<void> {

@@ -17,7 +17,7 @@ import { unlessGone } from '../write-errors.js';
 import type { SilentNodes } from './silent-nodes.js';
 import { type DatedTaint, evictionTime, noExecuteTaints, isNoExecute } from './toleration-time.js';
 
-const LOOK_AGAIN_MS = 5_000;
+const RECHECK_MS = 5_000;
 
 const isTainted = (node: NodeItem | undefined): boolean => node?.taints.some(isNoExecute) === true;
 
@@ -46,7 +46,7 @@ export class TaintEvictionController implements Controller {
     const nowMs = this.#context.clock.now();
     const taints = this.#taintsOf(key, nowMs);
     // While most nodes are silent at once, no pod is evicted from a silent node.
-    if (this.silence.isSilent(key) && !this.silence.isBelieved(key)) return again(LOOK_AGAIN_MS);
+    if (this.silence.isSilent(key) && !this.silence.isBelieved(key)) return again(RECHECK_MS);
     const due: PodItem[] = [];
     const later = new Map<string, PodItem>();
     let soonest = Number.POSITIVE_INFINITY;
@@ -72,10 +72,10 @@ export class TaintEvictionController implements Controller {
   }
 
   #reportCancellations(node: string, later: ReadonlyMap<string, PodItem>, due: readonly PodItem[]): void {
-    const going = new Set(due.map(({ uid }) => uid));
+    const terminating = new Set(due.map(({ uid }) => uid));
     for (const [uid, pod] of this.#condemned.get(node) ?? []) {
       const now = this.#pods.get(pod.key);
-      if (later.has(uid) || going.has(uid) || now?.uid !== uid || now.terminating) continue;
+      if (later.has(uid) || terminating.has(uid) || now?.uid !== uid || now.terminating) continue;
       this.#record(pod, `Cancelling deletion of Pod ${pod.key}`);
     }
     if (later.size > 0) this.#condemned.set(node, later);

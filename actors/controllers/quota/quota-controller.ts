@@ -22,7 +22,7 @@ import { usageView } from './usage-views.js';
 
 const TYPE = 'resourcequotas';
 /** Interval of full recounts, which also correct manual changes to a status. */
-const AGAIN_MS = 300_000;
+const RETRY_MS = 300_000;
 /** Debounce delay, because objects are usually created and deleted in bursts. */
 const PAUSE_MS = 100;
 /** Recount interval while a quota has charges for writes that have not been observed yet. */
@@ -67,11 +67,11 @@ export class QuotaController implements Controller {
     const nowMs = this.#context.clock.now();
     const { used, nextMs } = usedOf(quota, usages, nowMs);
     const hard = hardOf(quota);
-    const againMs = Math.min(AGAIN_MS, nextMs - nowMs + 1);
-    if (charges.size === 0 && deepEqual({ hard, used }, quota.status)) return again(againMs);
+    const retryMs = Math.min(RETRY_MS, nextMs - nowMs + 1);
+    if (charges.size === 0 && deepEqual({ hard, used }, quota.status)) return again(retryMs);
     const seen = [...written, ...this.#seen(charges, usages)];
     const { stored } = await client.account(key, { count: { hard, used, seen } });
-    return again(chargesOf(stored.object).size > 0 ? Math.min(CHARGED_MS, againMs) : againMs);
+    return again(chargesOf(stored.object).size > 0 ? Math.min(CHARGED_MS, retryMs) : retryMs);
   }
 
   #seen(charges: ReadonlyMap<string, unknown>, usages: ReadonlyMap<string, readonly Usage[]>): readonly string[] {

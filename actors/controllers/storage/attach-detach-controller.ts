@@ -27,7 +27,7 @@ import { type ClaimUser, usersView } from './storage-protection-controller.js';
 import { claimsView, volumesView } from './volume-views.js';
 
 /** Poll interval. A node reports within one heartbeat that it has released a volume. */
-const LOOK_AGAIN_MS = 2_000;
+const RECHECK_MS = 2_000;
 const SHARED: readonly string[] = ['ReadWriteMany', 'ReadOnlyMany'];
 
 interface Known extends Attachment, AttachmentState {
@@ -112,7 +112,7 @@ export class AttachDetachController implements Controller {
     this.#events.waiting(name, usersOn(waiting), usersOn(holders));
     for (const node of attach) await this.#attach(volume, node, client);
     const kept = await Promise.all(detach.map((node) => this.#isKept(volume, node, client)));
-    return waiting.length > 0 || kept.includes(true) ? again(LOOK_AGAIN_MS) : done;
+    return waiting.length > 0 || kept.includes(true) ? again(RECHECK_MS) : done;
   }
 
   /** Returns the nodes that need the volume attached: those with pods that use its claim. */

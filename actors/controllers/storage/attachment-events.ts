@@ -24,16 +24,16 @@ export class AttachmentEvents {
 
   /** `holders` are the pods on the node that has the volume. They are all in the claim's namespace. */
   waiting(volume: string, waiting: readonly ClaimUser[], holders: readonly ClaimUser[]): void {
-    const told = this.#recorded.get(volume);
+    const recorded = this.#recorded.get(volume);
     this.#recorded.delete(volume);
     if (waiting.length === 0) return;
     this.#recorded.set(volume, new Set(waiting.map(({ pod }) => pod.uid)));
     const names = holders.map(({ pod }) => pod.name).join(', ');
-    const why = names
+    const reason = names
       ? `Volume is already used by pod(s) ${names}`
       : 'Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node';
-    const news = waiting.filter(({ pod }) => !told?.has(pod.uid));
-    this.#warn(news, `Waiting for detach for volume "${volume}" ${why}`);
+    const news = waiting.filter(({ pod }) => !recorded?.has(pod.uid));
+    this.#warn(news, `Waiting for detach for volume "${volume}" ${reason}`);
   }
 
   #warn(users: readonly ClaimUser[], message: string): void {

@@ -74,8 +74,9 @@ export class ClaimBinding {
     if (volume.spec.claimRef && !isHeld) {
       return this.tell(claim, 'Warning', 'FailedBinding', `volume ${name} already bound to a different claim.`);
     }
-    const why = isHeld ? undefined : checkVolumeMatchesClaim(volume, claim);
-    if (why) return this.tell(claim, 'Warning', 'VolumeMismatch', `Cannot bind to requested volume ${name}: ${why}`);
+    const reason = isHeld ? undefined : checkVolumeMatchesClaim(volume, claim);
+    if (reason)
+      return this.tell(claim, 'Warning', 'VolumeMismatch', `Cannot bind to requested volume ${name}: ${reason}`);
     await this.#bind(claim, volume, client);
   }
 

@@ -52,10 +52,10 @@ export class ClaimProvisioning {
     }
     const { provisioner = NOBODY } = storageClass ?? {};
     if (provisioner !== NOBODY) return this.#callProvisioner(claim, provisioner, client);
-    const why = storageClass
+    const reason = storageClass
       ? `no volume plugin matched name: ${NOBODY}`
       : `storageclass.storage.k8s.io ${JSON.stringify(name)} not found`;
-    this.tell(claim, 'Warning', 'ProvisioningFailed', why);
+    this.tell(claim, 'Warning', 'ProvisioningFailed', reason);
   }
 
   /** Assigns the default class, which may have been created after the claim. */

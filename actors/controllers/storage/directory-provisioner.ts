@@ -18,7 +18,7 @@ import { DirectoryProvisioning } from './directory-provisioning.js';
 import { awaitsDirectory, needsReclaim } from './directory-volume.js';
 import { claimsView, classesView, type StorageViews, VOLUMES, volumesView } from './volume-views.js';
 
-const LOOK_AGAIN_MS = 60_000;
+const RECHECK_MS = 60_000;
 
 /** Keys are claim keys and volume names. They cannot collide, because only claims have a namespace. */
 export class DirectoryProvisioner implements Controller {
@@ -62,10 +62,10 @@ export class DirectoryProvisioner implements Controller {
       return done;
     }
     const isDeleted = volume.spec.persistentVolumeReclaimPolicy === 'Delete';
-    const why = isDeleted ? await this.#whyNotRemoved(volume, client) : undefined;
-    if (why !== undefined) {
-      this.#context.events.record(volume, 'Warning', 'VolumeFailedDelete', why);
-      return again(LOOK_AGAIN_MS);
+    const reason = isDeleted ? await this.#whyNotRemoved(volume, client) : undefined;
+    if (reason !== undefined) {
+      this.#context.events.record(volume, 'Warning', 'VolumeFailedDelete', reason);
+      return again(RECHECK_MS);
     }
     await unlessGone(client.update<PersistentVolume>(VOLUMES, name, uid, withoutFinalizer));
     return done;
@@ -73,10 +73,10 @@ export class DirectoryProvisioner implements Controller {
 
   /** Removes the directory, or returns an error message. A deleted node counts as success, as its disk is gone too. */
   async #whyNotRemoved(volume: PersistentVolume, client: ResourceClient): Promise<string | undefined> {
-    const { nodes, ...folder } = directoryOfVolume(volume)!;
+    const { nodes, ...directory } = directoryOfVolume(volume)!;
     for (const node of nodes) {
       try {
-        await this.folders.remove(node, folder);
+        await this.folders.remove(node, directory);
       } catch (error) {
         const isNodeGone = error instanceof NodeUnavailableError && !(await client.read('nodes', node));
         if (!isNodeGone) return messageOf(error);

@@ -31,8 +31,8 @@ export class DirectoryProvisioning {
     if (this.views.volumes.get(directoryOf(claim).volume)) return done; // The volume exists and is being bound.
     const storageClass = this.views.classes.get(storageClassOf(claim));
     if (!storageClass) return again(CLASS_COMES_MS); // The binder reports the missing class.
-    const why = findUnsupportedFeature(claim);
-    if (why) return this.#fail(claim, why);
+    const problem = findUnsupportedFeature(claim);
+    if (problem) return this.#fail(claim, problem);
     const name = claim.metadata.annotations?.[SELECTED_NODE];
     if (!name) return waitsForConsumer(storageClass) ? done : this.#fail(claim, NO_NODE_SELECTED);
     const node = (await client.read('nodes', name))?.object;
@@ -57,20 +57,20 @@ export class DirectoryProvisioning {
     return done;
   }
 
-  #fail(claim: PersistentVolumeClaim, why: string): Outcome {
+  #fail(claim: PersistentVolumeClaim, reason: string): Outcome {
     const storageClass = JSON.stringify(storageClassOf(claim));
-    const message = `failed to provision volume with StorageClass ${storageClass}: ${why}`;
+    const message = `failed to provision volume with StorageClass ${storageClass}: ${reason}`;
     this.tell(claim, 'Warning', 'ProvisioningFailed', message);
     return done;
   }
 
   /** Removes the selected-node annotation, which makes the scheduler choose a node again. */
-  async #leaveNode(claim: PersistentVolumeClaim, client: ResourceClient, why: string): Promise<Outcome> {
+  async #leaveNode(claim: PersistentVolumeClaim, client: ResourceClient, reason: string): Promise<Outcome> {
     await client.update<PersistentVolumeClaim>(CLAIMS, keyOfObject(claim), claim.metadata.uid, (stored) => {
       const { [SELECTED_NODE]: _, ...annotations } = stored.metadata.annotations ?? {};
       return { ...stored, metadata: { ...stored.metadata, annotations } };
     });
-    return this.#fail(claim, why);
+    return this.#fail(claim, reason);
   }
 }
 

@@ -82,7 +82,7 @@ export class EphemeralClaimsController implements Controller {
     }
   }
 
-  #warn(pod: Pod, volume: Volume, why: string): void {
-    this.#context.events.record(pod, 'Warning', 'FailedBinding', `ephemeral volume ${volume.name}: ${why}`);
+  #warn(pod: Pod, volume: Volume, reason: string): void {
+    this.#context.events.record(pod, 'Warning', 'FailedBinding', `ephemeral volume ${volume.name}: ${reason}`);
   }
 }

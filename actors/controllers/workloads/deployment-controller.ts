@@ -21,7 +21,7 @@ import { replicaSetsView } from './replica-set-workload.js';
 import { RolloutWrites } from './rollout-writes.js';
 import { workloadsView } from './workload-view.js';
 
-const LOOK_AGAIN_MS = 100;
+const RECHECK_MS = 100;
 
 const deploymentsView = workloadsView<Deployment>('deployments.apps', 'Deployment');
 const selectorOf = ({ spec }: Deployment) => spec?.selector;
@@ -75,7 +75,7 @@ export class DeploymentController implements Controller {
       nowMs: clock.now(),
       hash: podTemplateHash,
     });
-    if (!(await writes.carryOut(plan))) return again(LOOK_AGAIN_MS);
+    if (!(await writes.carryOut(plan))) return again(RECHECK_MS);
     return plan.againAfterMs === undefined ? done : again(plan.againAfterMs);
   }
 

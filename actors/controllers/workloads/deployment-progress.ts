@@ -61,18 +61,24 @@ export function progressConditions(
     count(status, 'replicas') === count(status, 'updatedReplicas') && current?.reason === 'NewReplicaSetAvailable';
   if (wasComplete) return conditions;
   const who = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
-  const say = (truth: ConditionStatus, reason: string, words: string) =>
-    deploymentCondition('Progressing', truth, reason, `${who} ${words}`, nowMs);
+  const setProgressing = (truth: ConditionStatus, reason: string, message: string) =>
+    deploymentCondition('Progressing', truth, reason, `${who} ${message}`, nowMs);
   if (isComplete(deployment, status)) {
-    return replaceCondition(conditions, say('True', 'NewReplicaSetAvailable', 'has successfully progressed.'));
+    return replaceCondition(
+      conditions,
+      setProgressing('True', 'NewReplicaSetAvailable', 'has successfully progressed.'),
+    );
   }
   if (isProgressing(deployment, status)) {
-    const progressing = say('True', 'ReplicaSetUpdated', 'is progressing.');
+    const progressing = setProgressing('True', 'ReplicaSetUpdated', 'is progressing.');
     if (current?.status === 'True') progressing.lastTransitionTime = current.lastTransitionTime;
     return [...removeCondition(conditions, 'Progressing'), progressing];
   }
   if (!isTimedOut(deployment, current, nowMs)) return conditions;
-  return replaceCondition(conditions, say('False', 'ProgressDeadlineExceeded', 'has timed out progressing.'));
+  return replaceCondition(
+    conditions,
+    setProgressing('False', 'ProgressDeadlineExceeded', 'has timed out progressing.'),
+  );
 }
 
 /** Copies a ReplicaSet's ReplicaFailure condition to its Deployment. */

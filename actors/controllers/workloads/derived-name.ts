@@ -20,12 +20,12 @@ function hashOf(text: string): number {
   return hash >>> 0;
 }
 
-const basisOf = ({ uid, resourceVersion }: Owner, place: string): string =>
-  place ? `${uid}/${resourceVersion}/${place}` : `${uid}/${resourceVersion}`;
+const basisOf = ({ uid, resourceVersion }: Owner, slot: string): string =>
+  slot ? `${uid}/${resourceVersion}/${slot}` : `${uid}/${resourceVersion}`;
 
 /** Returns a name like `generateName` does: the prefix plus five characters, truncated to fit in 63. */
-export function derivedName(owner: Owner, attempt: number, place = '', prefix = `${owner.name}-`): string {
-  let rest = (hashOf(basisOf(owner, place)) + attempt * STRIDE) % NAMES;
+export function derivedName(owner: Owner, attempt: number, slot = '', prefix = `${owner.name}-`): string {
+  let rest = (hashOf(basisOf(owner, slot)) + attempt * STRIDE) % NAMES;
   let suffix = '';
   for (let i = 0; i < LENGTH; i++) {
     suffix += ALPHABET[rest % ALPHABET.length];
@@ -34,5 +34,4 @@ export function derivedName(owner: Owner, attempt: number, place = '', prefix = 
   return prefix.slice(0, 63 - LENGTH) + suffix;
 }
 
-export const derivedAskId = (owner: Owner, attempt: number, place = ''): string =>
-  `${basisOf(owner, place)}/${attempt}`;
+export const derivedAskId = (owner: Owner, attempt: number, slot = ''): string => `${basisOf(owner, slot)}/${attempt}`;

@@ -25,20 +25,20 @@ export class FailureBackoff {
    * Returns when the failed pods of a place may be deleted: at once the first time, then after 1 s, 2 s, 4 s and so on.
    * Pods that have failed together share one deadline.
    */
-  overAtMs(place: string, pods: readonly string[], nowMs: number): number {
-    const last = this.#places.get(place);
+  overAtMs(slot: string, pods: readonly string[], nowMs: number): number {
+    const last = this.#places.get(slot);
     if (last?.pods.some((pod) => pods.includes(pod))) return last.overAtMs;
     const isFirst = !last || nowMs > last.overAtMs + 2 * this.maxMs;
     const count = isFirst ? 0 : last.count + 1;
     const waitMs = backOffMs(count - 1, FIRST_MS, this.maxMs);
     const overAtMs = isFirst ? nowMs : Math.max(nowMs, last.overAtMs + waitMs);
-    this.#remember(place, { pods, count, overAtMs });
+    this.#remember(slot, { pods, count, overAtMs });
     return overAtMs;
   }
 
-  #remember(place: string, failures: Failures): void {
-    this.#places.delete(place);
-    this.#places.set(place, failures);
+  #remember(slot: string, failures: Failures): void {
+    this.#places.delete(slot);
+    this.#places.set(slot, failures);
     const [oldest] = this.#places.keys();
     if (this.#places.size > PLACES_MAX && oldest !== undefined) this.#places.delete(oldest);
   }

@@ -41,7 +41,7 @@ export interface PodObservation {
   readonly revision: number;
 }
 
-interface Making extends PodObservation {
+interface Creation extends PodObservation {
   readonly attempts: Attempts;
   readonly taken: ReadonlySet<string>;
 }
@@ -59,10 +59,10 @@ export class PodControl {
   }
 
   /** Returns the first error, or undefined if all pods were created or the namespace is terminating. */
-  async create(client: ResourceClient, look: PodObservation, drafts: readonly PodDraft[]): Promise<unknown> {
-    const taken = new Set(look.pods.map(({ name }) => name));
-    const making = { ...look, attempts: this.#attemptsOf(look.owner), taken };
-    const { error } = await slowStart(drafts.length, (i) => this.#createOne(client, drafts[i]!, making));
+  async create(client: ResourceClient, observation: PodObservation, drafts: readonly PodDraft[]): Promise<unknown> {
+    const taken = new Set(observation.pods.map(({ name }) => name));
+    const creation = { ...observation, attempts: this.#attemptsOf(observation.owner), taken };
+    const { error } = await slowStart(drafts.length, (i) => this.#createOne(client, drafts[i]!, creation));
     return isNamespaceTerminating(error) ? undefined : error;
   }
 
@@ -77,12 +77,12 @@ export class PodControl {
     return attempts;
   }
 
-  async #createOne(client: ResourceClient, draft: PodDraft, making: Making): Promise<void> {
+  async #createOne(client: ResourceClient, draft: PodDraft, creation: Creation): Promise<void> {
     if (!hasLabels(draft)) throw new Error('unable to create pods, no labels');
-    const { owner, revision: seen, attempts } = making;
-    const place = draft.place ?? '';
-    const { attempt, name } = nextAttempt(draft, making);
-    const askId = derivedAskId(owner.metadata, attempt, place);
+    const { owner, revision: seen, attempts } = creation;
+    const slot = draft.place ?? '';
+    const { attempt, name } = nextAttempt(draft, creation);
+    const askId = derivedAskId(owner.metadata, attempt, slot);
     try {
       const { stored } = await client.create('pods', podOf(owner, draft, name), { askId });
       const revision = decodeResourceVersion(stored.resourceVersion)?.revision ?? seen + 1;
@@ -91,7 +91,7 @@ export class PodControl {
     } catch (error) {
       if (error instanceof SpentAttemptError) throw error;
       // A rejected attempt may succeed later and is reused. One whose name is taken never will.
-      if (!isAlreadyExists(error)) attempts.next.set(place, Math.min(attempts.next.get(place)!, attempt));
+      if (!isAlreadyExists(error)) attempts.next.set(slot, Math.min(attempts.next.get(slot)!, attempt));
       if (!isNamespaceTerminating(error)) this.#recordEvent(owner, 'create', name, error);
       throw error;
     }
@@ -121,7 +121,7 @@ export class PodControl {
 }
 
 /** Consumes the next attempt whose name no observed pod has. An explicit name is used as it is. */
-function nextAttempt({ place = '', name, prefix }: PodDraft, { owner, attempts: { next }, taken }: Making) {
+function nextAttempt({ place = '', name, prefix }: PodDraft, { owner, attempts: { next }, taken }: Creation) {
   const { metadata } = owner;
   let attempt = next.get(place) ?? 0;
   let chosen = name ?? derivedName(metadata, attempt, place, prefix);

@@ -7,7 +7,7 @@ import type { PodItem } from '../pod-view.js';
 
 const WINDOW_MS = 600_000;
 /** Rejections tolerated without back-off. A node also rejects a pod whose capacity was just taken by another. */
-const REFUSALS_FREE = 10;
+const FREE_REJECTIONS = 10;
 const WAIT_MAX_MS = 60_000;
 
 /**
@@ -15,13 +15,13 @@ const WAIT_MAX_MS = 60_000;
  * another process. Pure.
  */
 export function rejectionBackoffMs(owned: Iterable<PodItem>, replicas: number, nowMs: number): number {
-  let refusals = 0;
+  let rejections = 0;
   let newestMs = 0;
   for (const { refused, createdMs } of owned) {
     if (!refused || createdMs < nowMs - WINDOW_MS) continue;
-    refusals++;
+    rejections++;
     newestMs = Math.max(newestMs, createdMs);
   }
-  const beyond = refusals - Math.max(REFUSALS_FREE, 2 * replicas);
+  const beyond = rejections - Math.max(FREE_REJECTIONS, 2 * replicas);
   return beyond < 0 ? 0 : Math.max(0, newestMs + backOffMs(beyond, 1_000, WAIT_MAX_MS) - nowMs);
 }

@@ -113,10 +113,10 @@ export function scaleInProportion(rollout: Rollout): void {
 export function forgetHistory(rollout: Rollout): void {
   const limit = rollout.deployment.spec?.revisionHistoryLimit ?? HISTORY_ALL;
   if (limit === HISTORY_ALL) return;
-  const living = rollout.old.filter((set) => set.metadata.deletionTimestamp === undefined);
-  const surplus = living.length - limit;
+  const live = rollout.old.filter((set) => set.metadata.deletionTimestamp === undefined);
+  const surplus = live.length - limit;
   if (surplus <= 0) return;
-  const oldest = living.sort((a, b) => Number(revisionOf(a) - revisionOf(b)) || byAge(a, b)).slice(0, surplus);
+  const oldest = live.sort((a, b) => Number(revisionOf(a) - revisionOf(b)) || byAge(a, b)).slice(0, surplus);
   for (const set of oldest) {
     const observed = set.status?.observedGeneration ?? 0;
     const empty = (set.status?.replicas ?? 0) === 0 && replicasOf(set) === 0;

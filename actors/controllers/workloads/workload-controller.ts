@@ -140,19 +140,23 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     return ownedBy(client, claimant, 'pods', candidates);
   }
 
-  async #applyPlan(steps: readonly Step[], look: PodObservation, client: ResourceClient): Promise<Failed | undefined> {
+  async #applyPlan(
+    steps: readonly Step[],
+    observation: PodObservation,
+    client: ResourceClient,
+  ): Promise<Failed | undefined> {
     for (const step of steps) {
-      const [reason, error] = await this.#take(step, look, client);
+      const [reason, error] = await this.#take(step, observation, client);
       if (error === undefined) continue;
-      if ('write' in step && step.failed) this.#recordEvents(look.owner, step.failed(messageOf(error)));
+      if ('write' in step && step.failed) this.#recordEvents(observation.owner, step.failed(messageOf(error)));
       return { failure: { reason, message: messageOf(error) }, error };
     }
     return undefined;
   }
 
-  async #take(step: Step, look: PodObservation, client: ResourceClient): Promise<[Failure['reason'], unknown]> {
-    const { owner } = look;
-    if ('create' in step) return ['FailedCreate', await this.#control.create(client, look, step.create)];
+  async #take(step: Step, observation: PodObservation, client: ResourceClient): Promise<[Failure['reason'], unknown]> {
+    const { owner } = observation;
+    if ('create' in step) return ['FailedCreate', await this.#control.create(client, observation, step.create)];
     if ('remove' in step) return ['FailedDelete', await this.#control.remove(client, owner, step.remove)];
     if ('write' in step)
       return ['FailedWrite', await writeObjects(client, step.write).catch((error: unknown) => error)];

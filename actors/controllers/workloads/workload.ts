@@ -93,7 +93,7 @@ export type Step =
   | { readonly create: readonly PodDraft[] }
   | { readonly remove: readonly PodItem[] }
   /** Other writes, including pod patches. `failed` builds the event to record if one fails. */
-  | { readonly write: readonly ObjectWrite[]; readonly failed?: (why: string) => EventText }
+  | { readonly write: readonly ObjectWrite[]; readonly failed?: (reason: string) => EventText }
   /** Records an event on the owner. */
   | { readonly tell: EventText };
 

@@ -5,7 +5,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 
 /** How long a difference may be in flight while heartbeats still report the previous position. */
-const ON_ITS_WAY_MS = 1_000;
+const IN_FLIGHT_MS = 1_000;
 
 export class FeedPosition<Position extends string | number> {
   #current: Position | undefined;
@@ -27,12 +27,12 @@ export class FeedPosition<Position extends string | number> {
   /** Records that a difference from the current position to this one was sent. */
   move(position: Position): void {
     this.#former = this.#current;
-    this.#formerUntilMs = this.clock.monotonic() + ON_ITS_WAY_MS;
+    this.#formerUntilMs = this.clock.monotonic() + IN_FLIGHT_MS;
     this.#current = position;
   }
 
   isMissedBy(reader: Position): boolean {
-    const isOnItsWay = reader === this.#former && this.clock.monotonic() < this.#formerUntilMs;
-    return reader !== this.#current && !isOnItsWay;
+    const isInFlight = reader === this.#former && this.clock.monotonic() < this.#formerUntilMs;
+    return reader !== this.#current && !isInFlight;
   }
 }

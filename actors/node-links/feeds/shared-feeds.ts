@@ -41,11 +41,11 @@ export class SharedFeeds {
   async publish(): Promise<() => void> {
     const contents = [...this.#feeds.values()].map(({ content }) => content);
     await Promise.all(contents.map((content) => content.load()));
-    const ends = contents.map((content) =>
+    const unsubscribers = contents.map((content) =>
       content.onDifference((difference) => this.bus.publish(nodesSubject(content.feed.name), difference)),
     );
     return () => {
-      for (const end of ends) end();
+      for (const end of unsubscribers) end();
     };
   }
 

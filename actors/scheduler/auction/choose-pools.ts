@@ -11,9 +11,9 @@ import type { ClusterState } from '../topology/cluster-state.js';
 import { hasMatchingNode } from './pool-affinity.js';
 import type { Pool } from './pools.js';
 
-const POOLS_ASKED_FIRST = 4;
+const POOLS_QUERIED_FIRST = 4;
 /** For a small batch, fewer pools are enough to find good nodes. */
-const POOLS_ASKED_FIRST_FOR_FEW = 2;
+const POOLS_QUERIED_FIRST_FOR_FEW = 2;
 const FEW_PODS = 64;
 /** With topology scores, the pools to query are the best among this multiple of their number. */
 const CHOICES = 2;
@@ -33,27 +33,27 @@ export function choosePools(
   rules: LiveRules | undefined,
   cluster: ClusterState,
   profile: SchedulerProfile,
-  chance: () => number,
+  random: () => number,
 ): [readonly Pool[], readonly Pool[]] {
-  const askedFirst = poolsAskedFirst(pools.length, count, profile);
-  if (pools.length <= askedFirst) return [[...pools], []];
+  const queriedFirst = poolsQueriedFirst(pools.length, count, profile);
+  if (pools.length <= queriedFirst) return [[...pools], []];
   const named = namedNodes(request);
   if (named) return partitionByNodes(pools, named);
   const emptiest = profile.scoring.type === 'MostAllocated' ? -1 : 1;
   const ranked = pools.map((pool): Ranked => {
     const mayFit = hasRoom(pool.digest, request) && hasMatchingNode(pool, request, cluster.locations);
     const load = pool.digest ? emptiest * loadOf(pool.digest, request) : 0;
-    return { pool, tier: mayFit ? 0 : 1, load, chance: chance() };
+    return { pool, tier: mayFit ? 0 : 1, load, chance: random() };
   });
   ranked.sort((a, b) => a.tier - b.tier || a.load - b.load || a.chance - b.chance);
   const sorted = ranked.map(({ pool }) => pool);
-  const first = rules ? bestByRules(sorted, askedFirst, rules, cluster) : sorted.slice(0, askedFirst);
+  const first = rules ? bestByRules(sorted, queriedFirst, rules, cluster) : sorted.slice(0, queriedFirst);
   return [first, sorted.filter((pool) => !first.includes(pool))];
 }
 
-function poolsAskedFirst(pools: number, count: number, { percentageOfNodesToScore }: SchedulerProfile): number {
+function poolsQueriedFirst(pools: number, count: number, { percentageOfNodesToScore }: SchedulerProfile): number {
   if (percentageOfNodesToScore > 0) return Math.ceil((pools * percentageOfNodesToScore) / 100);
-  return count <= FEW_PODS ? POOLS_ASKED_FIRST_FOR_FEW : POOLS_ASKED_FIRST;
+  return count <= FEW_PODS ? POOLS_QUERIED_FIRST_FOR_FEW : POOLS_QUERIED_FIRST;
 }
 
 /**
@@ -62,19 +62,19 @@ function poolsAskedFirst(pools: number, count: number, { percentageOfNodesToScor
  */
 function bestByRules(
   sorted: readonly Pool[],
-  askedFirst: number,
+  queriedFirst: number,
   rules: LiveRules,
   cluster: ClusterState,
 ): readonly Pool[] {
-  const wanted = rules.points.length > 0 ? askedFirst * CHOICES : askedFirst;
+  const wanted = rules.points.length > 0 ? queriedFirst * CHOICES : queriedFirst;
   const allowed: { pool: Pool; points: number }[] = [];
   for (const pool of sorted) {
     const points = bestPoints(pool, rules, cluster);
     if (points !== undefined && allowed.push({ pool, points }) === wanted) break;
   }
-  if (allowed.length === 0) return sorted.slice(0, askedFirst);
+  if (allowed.length === 0) return sorted.slice(0, queriedFirst);
   allowed.sort((a, b) => b.points - a.points);
-  return allowed.slice(0, askedFirst).map(({ pool }) => pool);
+  return allowed.slice(0, queriedFirst).map(({ pool }) => pool);
 }
 
 function partitionByNodes(pools: readonly Pool[], nodes: ReadonlySet<string>): [Pool[], Pool[]] {

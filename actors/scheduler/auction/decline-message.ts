@@ -22,6 +22,6 @@ export function mergeDeclines(declines: readonly Decline[]): Decline {
 export function declineMessage(decline: Decline, preemptionMessage: string): string {
   if (decline.nodes === 0) return NO_NODES;
   const reasons = decline.isOfPod ? Object.keys(decline.reasons).join(', ') : histogram(decline.reasons);
-  const why = `0/${decline.nodes} nodes are available: ${reasons}.`;
-  return preemptionMessage ? `${why} no new claims to deallocate, preemption: ${preemptionMessage}` : why;
+  const reason = `0/${decline.nodes} nodes are available: ${reasons}.`;
+  return preemptionMessage ? `${reason} no new claims to deallocate, preemption: ${preemptionMessage}` : reason;
 }

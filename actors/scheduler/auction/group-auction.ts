@@ -77,10 +77,10 @@ export class GroupAuction {
     return placed;
   }
 
-  #wait(pods: readonly UnboundPod[], wakeCauses: number, why: string): void {
+  #wait(pods: readonly UnboundPod[], wakeCauses: number, reason: string): void {
     for (const pod of pods) {
       this.dependencies.pending.wait(pod, wakeCauses);
-      this.dependencies.statusWriter.waiting(pod, why);
+      this.dependencies.statusWriter.waiting(pod, reason);
     }
   }
 }

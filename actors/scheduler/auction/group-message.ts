@@ -6,5 +6,5 @@ import { declineMessage } from './decline-message.js';
 export const groupIncompleteMessage = ({ key, min }: PodGroup, pods: number): string =>
   `pod group ${key} needs ${min} pods and has ${pods}`;
 
-export const groupUnschedulableMessage = ({ key, min }: PodGroup, places: number, decline: Decline): string =>
-  `${declineMessage(decline, '')} pod group ${key} needs room for ${min} pods, but there is room for only ${places}`;
+export const groupUnschedulableMessage = ({ key, min }: PodGroup, placedCount: number, decline: Decline): string =>
+  `${declineMessage(decline, '')} pod group ${key} needs room for ${min} pods, but there is room for only ${placedCount}`;

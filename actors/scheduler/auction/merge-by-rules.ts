@@ -20,14 +20,14 @@ export function mergeByRules(
   count: number,
   rules: TopologyRules,
   labelsOf: (node: string) => Labels | undefined,
-  chance: () => number,
+  random: () => number,
   award: (win: Win, i: number) => void,
 ): Win[] {
   const blocks = new DomainBlocks<Candidate>(rules);
   for (const [bidder, list] of offers.entries()) {
     for (const { node, score } of list) {
       const labels = labelsOf(node);
-      if (labels) blocks.add(labels, { bidder, node, score, tieBreak: chance() });
+      if (labels) blocks.add(labels, { bidder, node, score, tieBreak: random() });
     }
   }
   blocks.build();

@@ -51,15 +51,15 @@ export class Rounds {
    * Makes one call for bids and chooses the winners. Their placements are counted immediately, before any bidder
    * receives the award. `besides` lists placements of other pods that no bidder knows about yet.
    */
-  async run(asked: readonly UnboundPod[], besides: readonly Placement[] = []): Promise<Round> {
-    const first = asked.find(({ uid }) => this.dependencies.pending.isReady(uid));
+  async run(requested: readonly UnboundPod[], besides: readonly Placement[] = []): Promise<Round> {
+    const first = requested.find(({ uid }) => this.dependencies.pending.isReady(uid));
     if (!first) return NOTHING_DONE;
-    for (const pod of asked) if (pod.nominatedNode) this.dependencies.cluster.release(pod);
+    for (const pod of requested) if (pod.nominatedNode) this.dependencies.cluster.release(pod);
     const profile = this.dependencies.configuration.profiles.get(first.request.profile)!;
-    const refusal = this.dependencies.cluster.volumes.preFilter(first, profile);
-    if (refusal) return this.#refused(asked, refusal);
+    const rejection = this.dependencies.cluster.volumes.preFilter(first, profile);
+    if (rejection) return this.#refused(requested, rejection);
     const random = () => this.dependencies.self.random.next();
-    const call = this.#callFor(first, asked, besides);
+    const call = this.#callFor(first, requested, besides);
     const rules = this.dependencies.cluster.rulesFor(first, profile);
     const results = await callForBids(
       this.dependencies.pools,
@@ -68,10 +68,10 @@ export class Rounds {
       rules,
       profile,
       random,
-      this.#deadlineFor(asked),
+      this.#deadlineFor(requested),
     );
     const { poolBids, isComplete, count } = results;
-    const ready = asked.filter(({ uid }) => this.dependencies.pending.isReady(uid));
+    const ready = requested.filter(({ uid }) => this.dependencies.pending.isReady(uid));
     // The rules that apply to these pods may have changed while the call was in flight.
     const [pods = []] = this.dependencies.cluster.groupEquivalent(ready);
     const rulesNow = pods.length > 0 ? this.dependencies.cluster.rulesFor(pods[0]!, profile) : undefined;
@@ -97,18 +97,18 @@ export class Rounds {
   }
 
   /** Declines the pods on all nodes without querying any bidder. */
-  #refused(asked: readonly UnboundPod[], reason: string): Round {
+  #refused(pods: readonly UnboundPod[], reason: string): Round {
     const { pending, cluster } = this.dependencies;
     const nodes = cluster.locations.nodes.size;
     const decline: Decline = { nodes, reasons: { [reason]: nodes }, hopeless: nodes, isOfPod: true };
-    return { won: [], rest: asked.filter(({ uid }) => pending.isReady(uid)), decline, dependsOnOtherPods: false };
+    return { won: [], rest: pods.filter(({ uid }) => pending.isReady(uid)), decline, dependsOnOtherPods: false };
   }
 
-  #deadlineFor(asked: readonly UnboundPod[]): BidDeadline {
+  #deadlineFor(pods: readonly UnboundPod[]): BidDeadline {
     const { self, pending, silentPools } = this.dependencies;
     return new SoftDeadline(self.clock, (results, silent, forMs) => {
       const offers = results.reduce((sum, { bid }) => sum + bid.offers.length, 0);
-      const rest = asked.filter(({ uid }) => pending.isReady(uid)).slice(offers);
+      const rest = pods.filter(({ uid }) => pending.isReady(uid)).slice(offers);
       silentPools.report(rest, results, silent, forMs);
     });
   }
@@ -116,7 +116,7 @@ export class Rounds {
   #callFor({ request, priority }: UnboundPod, pods: readonly UnboundPod[], besides: readonly Placement[] = []): Call {
     const imageSpread = this.dependencies.images.of(request.images);
     const nominees = pods.flatMap(({ uid, nominatedNode }) => (nominatedNode ? [uid] : []));
-    const places = besides.map(({ pod, node }) => ({ uid: pod.uid, node, request: pod.request }));
+    const placements = besides.map(({ pod, node }) => ({ uid: pod.uid, node, request: pod.request }));
     return {
       request,
       priority,
@@ -124,7 +124,7 @@ export class Rounds {
       podsRevision: this.dependencies.unbound.revision,
       ...(imageSpread ? { imageSpread } : {}),
       ...(nominees.length > 0 ? { nominees } : {}),
-      ...(places.length > 0 ? { besides: places } : {}),
+      ...(placements.length > 0 ? { besides: placements } : {}),
     };
   }
 

@@ -6,7 +6,7 @@ import type { Pool } from './pools.js';
 
 const BID_BUDGET_MS = 5_000;
 /** Covers more than the 10% of nodes that kube-scheduler examines, except in the largest clusters. */
-const POOLS_ASKED_FIRST = 4;
+const POOLS_QUERIED_FIRST = 4;
 
 export type VictimCall = Omit<CallForVictims, 'assignment' | 'rules'>;
 
@@ -24,9 +24,9 @@ export async function callForVictims(
   const ranked = served.map((pool) => ({ pool, at: rank(pool) })).sort((a, b) => a.at - b.at);
   const pools = ranked.map(({ pool }) => pool);
   const ask = (some: readonly Pool[]) => askPools(manager, some, call, rulesOf);
-  const answers = await ask(pools.slice(0, POOLS_ASKED_FIRST));
+  const answers = await ask(pools.slice(0, POOLS_QUERIED_FIRST));
   const good = answers.flatMap(({ offers }) => offers.filter(({ price }) => price.violations === 0));
-  if (good.length < call.count) answers.push(...(await ask(pools.slice(POOLS_ASKED_FIRST))));
+  if (good.length < call.count) answers.push(...(await ask(pools.slice(POOLS_QUERIED_FIRST))));
   return answers;
 }
 

@@ -54,17 +54,17 @@ export async function bindUntilKnown(
   const { key, uid, node, guards, binding: given } = binding;
   const message: Bind = { uid, node, guards, ...(given && { ...given, isAdmitted: true }) };
   let askId = newId();
-  const backOff = new BackOff(RETRY_DELAY_MIN_MS, RETRY_DELAY_MAX_MS);
+  const backoff = new BackOff(RETRY_DELAY_MIN_MS, RETRY_DELAY_MAX_MS);
   for (;;) {
     try {
       return bound(await client.bind(key, message, { askId, budgetMs: BUDGET_MS }));
     } catch (error) {
       if (signal.aborted) throw error;
-      const why = error instanceof Error ? error.message : String(error);
-      if (!isOutcomeUnknown(error)) return await readOutcome(client, binding, why);
+      const reason = error instanceof Error ? error.message : String(error);
+      if (!isOutcomeUnknown(error)) return await readOutcome(client, binding, reason);
       if (isRetryableRejection(error)) askId = newId();
     }
-    await sleep(clock, backOff.next(), signal);
+    await sleep(clock, backoff.next(), signal);
   }
 }
 

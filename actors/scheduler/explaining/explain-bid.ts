@@ -158,8 +158,11 @@ function mergeObstacles(known: Obstacle | undefined, more: Obstacle, request: Po
 
 /** How far a node is from fitting: the sum of its resource shortfalls, each as a fraction of the pod's request. */
 function distanceOf({ lacking = {} }: Obstacle, { cpuMillis, memoryBytes, others }: PodRequest): number {
-  const asked: Record<string, number> = { ...others, cpu: cpuMillis, memory: memoryBytes, pods: 1 };
-  return Object.entries(lacking).reduce((sum, [resource, lack]) => sum + lack / Math.max(asked[resource] ?? 1, 1), 0);
+  const requested: Record<string, number> = { ...others, cpu: cpuMillis, memory: memoryBytes, pods: 1 };
+  return Object.entries(lacking).reduce(
+    (sum, [resource, lack]) => sum + lack / Math.max(requested[resource] ?? 1, 1),
+    0,
+  );
 }
 
 const byTotal = (a: ScoredNode, b: ScoredNode): number => b.total - a.total || (a.node < b.node ? -1 : 1);

@@ -70,7 +70,7 @@ export class Evictions {
     const message = `${request.profile}: preempting to accommodate a higher priority pod`;
     const newId = () => `preempt/${uid}/${by}/${random.next()}`;
     let askId = newId();
-    const backOff = new BackOff(RETRY_DELAY_MIN_MS, RETRY_DELAY_MAX_MS);
+    const backoff = new BackOff(RETRY_DELAY_MIN_MS, RETRY_DELAY_MAX_MS);
     for (;;) {
       try {
         const { stored } = await client.evict(
@@ -84,7 +84,7 @@ export class Evictions {
         if (isGone(error)) return undefined;
         if (isRetryableRejection(error)) askId = newId();
       }
-      await sleep(clock, backOff.next(), this.signal);
+      await sleep(clock, backoff.next(), this.signal);
     }
   }
 

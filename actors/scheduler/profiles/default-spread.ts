@@ -54,8 +54,8 @@ function readConstraint(reader: FieldReader, value: unknown, path: string): Spre
   if (when === '') errors.push(required(child(path, 'whenUnsatisfiable'), 'can not be empty'));
   else if (!WHEN.includes(when)) errors.push(notSupported(child(path, 'whenUnsatisfiable'), when, WHEN));
   if (fields['labelSelector']) {
-    const why = 'constraint must not define a selector, as they deduced for each pod';
-    errors.push(forbidden(child(path, 'labelSelector'), why));
+    const reason = 'constraint must not define a selector, as they deduced for each pod';
+    errors.push(forbidden(child(path, 'labelSelector'), reason));
   }
   if (minDomains < 1) errors.push(invalid(child(path, 'minDomains'), minDomains, 'must be greater than zero'));
   if (!POLICIES.includes(affinity)) errors.push(notSupported(child(path, 'nodeAffinityPolicy'), affinity, POLICIES));

@@ -36,8 +36,8 @@ function readSet(reader: FieldReader, value: unknown, path: string, setName: Set
   for (const [i, entry] of reader.list(fields['enabled'], child(path, 'enabled')).entries()) {
     const at = `${child(path, 'enabled')}[${i}]`;
     const { name, weight } = readPlugin(reader, entry, at);
-    const why = validateEnabled(name, setName, kind, enabled);
-    if (why) reader.report(`${at}: ${why}`);
+    const problem = validateEnabled(name, setName, kind, enabled);
+    if (problem) reader.report(`${at}: ${problem}`);
     else enabled.set(name, weight);
   }
   for (const [i, entry] of reader.list(fields['disabled'], child(path, 'disabled')).entries()) {
@@ -69,10 +69,10 @@ function validateEnabled(
 ): string | undefined {
   if (removedPlugins.has(name))
     return `Invalid value: "${name}": was invalid in version "${VERSION}" (KubeSchedulerConfiguration is version "${VERSION}")`;
-  const plugIn = schedulerPlugins.get(name);
-  if (!plugIn) return `${kind} "${name}" does not exist`;
-  if (plugIn.isUnsupported) return `plugin "${name}" is not supported`;
-  if (setName !== 'multiPoint' && !plugIn.points.includes(setName))
+  const plugin = schedulerPlugins.get(name);
+  if (!plugin) return `${kind} "${name}" does not exist`;
+  if (plugin.isUnsupported) return `plugin "${name}" is not supported`;
+  if (setName !== 'multiPoint' && !plugin.points.includes(setName))
     return `plugin "${name}" does not extend ${kind} plugin`;
   return enabled.has(name) ? `plugin "${name}" already registered as "${kind}"` : undefined;
 }

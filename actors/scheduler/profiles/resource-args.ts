@@ -55,8 +55,8 @@ function readStrategy(reader: FieldReader, value: unknown, path: string): Scorin
   const resources = readResources(reader, fields['resources'], child(path, 'resources'));
   for (const [i, { name, weight }] of resources.entries()) {
     if (weight > 0 && weight <= 100) continue;
-    const why = `resource weight of ${name} not in valid range (0, 100]`;
-    reader.reject(invalid(`${child(path, 'resources')}[${i}].weight`, weight, why));
+    const reason = `resource weight of ${name} not in valid range (0, 100]`;
+    reader.reject(invalid(`${child(path, 'resources')}[${i}].weight`, weight, reason));
   }
   const ratio = fields['requestedToCapacityRatio'];
   const ratioPath = child(path, 'requestedToCapacityRatio');

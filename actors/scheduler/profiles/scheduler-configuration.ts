@@ -45,8 +45,8 @@ export class SchedulerConfigurationError extends Error {
 /** Reads a parsed YAML or JSON document. Throws a SchedulerConfigurationError that lists all problems. */
 export function parseSchedulerConfiguration(document: unknown): SchedulerConfiguration {
   const reader = new FieldReader();
-  const why = validateKind(document);
-  if (why) throw new SchedulerConfigurationError([why]);
+  const problem = validateKind(document);
+  if (problem) throw new SchedulerConfigurationError([problem]);
   const fields = reader.fields(document, '', FIELDS);
   if (reader.list(fields['extenders'], 'extenders').length > 0)
     reader.reject(forbidden('extenders', 'extenders are not supported'));
@@ -75,8 +75,8 @@ function readBackoff(
   const most = reader.wholeNumber(fields['podMaxBackoffSeconds'], 'podMaxBackoffSeconds', 10);
   if (initial <= 0) reader.reject(invalid('podInitialBackoffSeconds', initial, 'must be greater than 0'));
   if (most < initial) {
-    const why = 'must be greater than or equal to PodInitialBackoffSeconds';
-    reader.reject(invalid('podMaxBackoffSeconds', most, why));
+    const reason = 'must be greater than or equal to PodInitialBackoffSeconds';
+    reader.reject(invalid('podMaxBackoffSeconds', most, reason));
   }
   return { podInitialBackoffMs: initial * 1000, podMaxBackoffMs: most * 1000 };
 }

@@ -102,8 +102,8 @@ export class Rebalancer {
       const node = this.dependencies.nodes.get(pod.node as never);
       const bound = this.dependencies.bound.get(pod.key);
       if (!node || bound?.uid !== pod.uid) continue;
-      const why = this.#findViolation(bound, node);
-      if (why) found.push({ pod, why: `${node.name}: ${why}`, isOverfull: false });
+      const reason = this.#findViolation(bound, node);
+      if (reason) found.push({ pod, why: `${node.name}: ${reason}`, isOverfull: false });
       else if (this.#isOverfull(bound, node, loads)) {
         const percent = Math.round(loads.percent(node));
         found.push({ pod, why: `${percent} % of ${node.name} is requested`, isOverfull: true });
@@ -169,13 +169,13 @@ export class Rebalancer {
     return best.node;
   }
 
-  #recordEvent({ key, uid }: MovablePod, why: string): void {
+  #recordEvent({ key, uid }: MovablePod, reason: string): void {
     const { namespace, name } = splitKey(key);
     this.dependencies.self.events.record({
       involved: { apiVersion: 'v1', kind: 'Pod', ...(namespace ? { namespace } : {}), name, uid },
       type: 'Normal',
       reason: 'Rebalanced',
-      message: `Evicted for rebalancing: ${why}`,
+      message: `Evicted for rebalancing: ${reason}`,
       component: 'descheduler',
     });
   }

@@ -47,10 +47,10 @@ export function allocationScore(
     }
     for (let i = 0; i < others.length; i++) {
       const { name, weight } = others[i]!;
-      const asked = request.others[name] ?? 0;
+      const requested = request.others[name] ?? 0;
       const total = node.others[name] ?? 0;
-      if (total === 0 || (asked === 0 && isExtended(name))) continue;
-      const value = score((use.others.get(name) ?? 0) + asked, total);
+      if (total === 0 || (requested === 0 && isExtended(name))) continue;
+      const value = score((use.others.get(name) ?? 0) + requested, total);
       if (value > 0 || !skipsZero) weights += weight;
       sum += weight * value;
     }

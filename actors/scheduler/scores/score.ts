@@ -26,7 +26,7 @@ export interface Scorer {
 
 export function scorerOf(profile: SchedulerProfile): Scorer {
   const { scores, addedAffinity } = profile;
-  const weightOf = (plugIn: string): number => scores[plugIn] ?? 0;
+  const weightOf = (plugin: string): number => scores[plugin] ?? 0;
   const taints = weightOf('TaintToleration');
   const affinity = weightOf('NodeAffinity');
   const locality = weightOf('ImageLocality');
@@ -59,7 +59,7 @@ export function scorerOf(profile: SchedulerProfile): Scorer {
         NodeResourcesBalancedAllocation: balance * balanceScore(node, use, request),
         ImageLocality: images ? locality * imageLocality(node.images, images) : 0,
       };
-      return Object.fromEntries(Object.entries(all).filter(([plugIn]) => weightOf(plugIn) > 0));
+      return Object.fromEntries(Object.entries(all).filter(([plugin]) => weightOf(plugin) > 0));
     },
   };
 }

@@ -17,13 +17,13 @@ function hasMatchInDomain(rules: readonly Counted[], domains: Domains): boolean 
 }
 
 function satisfiesAffinity({ affinity, isFirst }: AffinityRules, domains: Domains): boolean {
-  let isThere = true;
+  let isPresent = true;
   for (const rule of affinity) {
     const domain = domains[rule.key];
     if (domain === undefined) return false;
-    if (rule.of(domain) <= 0) isThere = false;
+    if (rule.of(domain) <= 0) isPresent = false;
   }
-  return isThere || isFirst();
+  return isPresent || isFirst();
 }
 
 type AffinityRules = Pick<TopologyRules, 'affinity' | 'isFirst'>;

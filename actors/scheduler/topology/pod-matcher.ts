@@ -18,9 +18,9 @@ function namespacePredicate({ namespaces, namespaceSelector }: Selection, labels
 type LabelPredicateOf = (namespace: string) => boolean;
 
 export function podPredicate(selection: Selection, labelsOf: NamespaceLabels): PodPredicate {
-  const isThere = namespacePredicate(selection, labelsOf);
+  const isPresent = namespacePredicate(selection, labelsOf);
   const isSelected: LabelPredicate = compileSelector(selection.labelSelector);
-  return ({ namespace, labels }) => isThere(namespace) && isSelected(labels);
+  return ({ namespace, labels }) => isPresent(namespace) && isSelected(labels);
 }
 
 /** Returns a predicate for the pods that match all selections. */

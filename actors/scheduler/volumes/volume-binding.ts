@@ -95,8 +95,8 @@ export function chooseVolumes(unbound: readonly UnboundClaim[], node: StorageNod
   for (const each of unbound) {
     const { claim, fitting } = each;
     const volume = claim.selectedNode === undefined ? fitting.best(node, taken) : undefined;
-    const why = volume ? undefined : checkProvisioning(each, node);
-    if (why) return why;
+    const reason = volume ? undefined : checkProvisioning(each, node);
+    if (reason) return reason;
     if (volume) taken.add(volume.name);
     choices.push(volume ? { claim, volume } : { claim });
   }

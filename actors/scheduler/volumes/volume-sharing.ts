@@ -16,13 +16,13 @@ export interface Attachment {
 
 const collide = (a: MountedDisk, b: MountedDisk): boolean => a.id === b.id && !(a.isShareable && b.isShareable);
 
-export const isDiskTaken = (wanted: readonly MountedDisk[], there: Iterable<MountedDisk>): boolean =>
-  [...there].some((disk) => wanted.some((each) => collide(each, disk)));
+export const isDiskTaken = (wanted: readonly MountedDisk[], existing: Iterable<MountedDisk>): boolean =>
+  [...existing].some((disk) => wanted.some((each) => collide(each, disk)));
 
 /** True if adding the wanted volumes would exceed a driver's attachment limit. */
 export function exceedsLimits(
   wanted: readonly Attachment[],
-  there: Iterable<Attachment>,
+  existing: Iterable<Attachment>,
   limits: ReadonlyMap<string, number>,
 ): boolean {
   const attached = new Map<string, Set<string>>();
@@ -31,7 +31,7 @@ export function exceedsLimits(
     if (volumes) volumes.add(volume);
     else attached.set(driver, new Set([volume]));
   };
-  for (const each of there) attach(each);
+  for (const each of existing) attach(each);
   const drivers = new Set(
     wanted.filter(({ driver, volume }) => !attached.get(driver)?.has(volume)).map(({ driver }) => driver),
   );

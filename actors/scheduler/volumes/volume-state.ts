@@ -88,7 +88,7 @@ export class VolumeState {
     const reasons = claims.flatMap(
       (mounted) => checkClaim(mounted, this.views.claims.get(mounted.key), { key, uid }) ?? [],
     );
-    if (reasons.length > 0) return reasons.find((why) => why.endsWith(NOT_FOUND)) ?? reasons[0];
+    if (reasons.length > 0) return reasons.find((reason) => reason.endsWith(NOT_FOUND)) ?? reasons[0];
     const isImmediate = (claim: ClaimFacts) =>
       !claim.isBound && (claim.volume !== '' || !classes.get(claim.className)?.waitsForConsumer);
     if (claimsIn(this.views, claims).some(isImmediate)) return UNBOUND;
@@ -103,8 +103,8 @@ export class VolumeState {
   /** Returns a node filter for the pod's volumes, or undefined if it has no claims or disks. */
   checkVolumes(pod: VolumePod, profile: SchedulerProfile): VolumeFilter | undefined {
     if (!hasVolumes(pod.request)) return undefined;
-    const refusal = this.preFilter(pod, profile);
-    if (refusal) return () => [refusal];
+    const rejection = this.preFilter(pod, profile);
+    if (rejection) return () => [rejection];
     const storage = this.#storageOf(pod);
     const checks: readonly (readonly [plugIn: string, check: VolumeFilter])[] = [
       ['VolumeRestrictions', this.users.restrictionsFilter(pod)],
@@ -112,7 +112,7 @@ export class VolumeState {
       ['VolumeBinding', (node) => checkVolumeBinding(storage, node)],
       ['VolumeZone', (node) => listOf(checkVolumeZone(storage.bound, node))],
     ];
-    const enabled = checks.filter(([plugIn]) => profile.filters.includes(plugIn)).map(([, check]) => check);
+    const enabled = checks.filter(([plugin]) => profile.filters.includes(plugin)).map(([, check]) => check);
     return (node) => {
       for (const check of enabled) {
         const reasons = check(node);

@@ -73,8 +73,8 @@ export class VolumeUsers {
     const exclusive = claimsIn(this.views, claims).filter(isExclusive);
     const isClaimed = exclusive.some(({ key }) => this.#isUsed(key, uid));
     return ({ name }) => {
-      const there = () => [...this.#usersOn(name, uid)].flatMap((request) => request.disks ?? []);
-      if (disks.length > 0 && isDiskTaken(disks, there())) return [TAKEN_DISK];
+      const existing = () => [...this.#usersOn(name, uid)].flatMap((request) => request.disks ?? []);
+      if (disks.length > 0 && isDiskTaken(disks, existing())) return [TAKEN_DISK];
       return isClaimed ? [TAKEN_CLAIM] : [];
     };
   }
@@ -84,8 +84,8 @@ export class VolumeUsers {
     return ({ name }) => {
       const limits = wanted.length > 0 ? this.views.limits.get(name) : undefined;
       if (!limits || !wanted.some(({ driver }) => limits.has(driver))) return [];
-      const there = [...this.#usersOn(name, uid)].flatMap((other) => this.#attachmentsOf(other));
-      return exceedsLimits(wanted, there, limits) ? [TOO_MANY_VOLUMES] : [];
+      const existing = [...this.#usersOn(name, uid)].flatMap((other) => this.#attachmentsOf(other));
+      return exceedsLimits(wanted, existing, limits) ? [TOO_MANY_VOLUMES] : [];
     };
   }
 

@@ -33,8 +33,8 @@ export function eventRateLimit(limits: readonly EventLimit[], clock: Clock): Adm
         return buckets.take(key) ? [] : [`limit reached on type ${type} for key ${key}`];
       });
       if (reached.length === 0) return;
-      const why = reached.length === 1 ? reached[0] : `[${reached.join(', ')}]`;
-      throw new TooManyRequestsError(`Too many requests: ${why}`, 0);
+      const reason = reached.length === 1 ? reached[0] : `[${reached.join(', ')}]`;
+      throw new TooManyRequestsError(`Too many requests: ${reason}`, 0);
     },
   };
 }

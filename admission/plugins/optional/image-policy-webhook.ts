@@ -63,8 +63,8 @@ export function imagePolicyWebhook(rules: ImagePolicy, post: PostReview, clock: 
     async check(request) {
       const { object, originator } = request;
       if (!object) return;
-      const refuse = (why: string): never => {
-        throw new ForbiddenError({ group: '', resource: 'pods', name: object.metadata.name }, why);
+      const refuse = (reason: string): never => {
+        throw new ForbiddenError({ group: '', resource: 'pods', name: object.metadata.name }, reason);
       };
       const verdict = await ask(specOf({ ...request, object })).catch(({ message }: Error) => {
         if (!rules.defaultAllow) return refuse(message);

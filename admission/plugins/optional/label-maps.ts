@@ -8,9 +8,9 @@ export function parseLabels(text: string): Labels {
   if (text === '') return {};
   const pairs = text.split(',').map((one) => one.split('=').map((part) => part.trim()));
   for (const [key = '', value, more] of pairs) {
-    const why =
+    const reason =
       value === undefined || more !== undefined ? [`[${key}]`] : [...qualifiedName(key), ...labelValue(value)];
-    if (why.length > 0) throw new StatusError(500, '', `invalid selector: ${why.join('; ')}`);
+    if (reason.length > 0) throw new StatusError(500, '', `invalid selector: ${reason.join('; ')}`);
   }
   return Object.fromEntries(pairs);
 }

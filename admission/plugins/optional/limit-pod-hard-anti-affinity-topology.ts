@@ -17,7 +17,7 @@ export const limitPodHardAntiAffinityTopology: AdmissionPlugin = {
     const terms = specOf(object).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
     const other = terms.find(({ topologyKey }) => topologyKey !== HOSTNAME);
     if (!other) return;
-    const why = `affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey ${other.topologyKey} but only key ${HOSTNAME} is allowed`;
-    throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(object) }, why);
+    const reason = `affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey ${other.topologyKey} but only key ${HOSTNAME} is allowed`;
+    throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(object) }, reason);
   },
 };

@@ -39,36 +39,42 @@ const finalizing = (group: string, resource: string, name: string, namespace?: s
 
 const describeDecision = ({ reason, error = '<nil>' }: AccessAnswer): string => `${reason}, ${error}`;
 
-export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights: AdmissionAuthorizer): AdmissionPlugin {
+export function ownerReferencesPermissionEnforcement(
+  kinds: KindCatalog,
+  authorizer: AdmissionAuthorizer,
+): AdmissionPlugin {
   async function check(request: AdmissionRequest): Promise<void> {
     const { definition, operation, subresource, originator } = request;
     const { username: name, uid, groups, extra } = originator;
-    const asked = async (question: Asked) =>
-      rights.authorize({ ...question, user: { name, uid, groups, extra }, isQuestion: true });
-    const place = nameAndNamespaceOf(request);
+    const isAllowed = async (question: Asked) =>
+      authorizer.authorize({ ...question, user: { name, uid, groups, extra }, isQuestion: true });
+    const nameAndNamespace = nameAndNamespaceOf(request);
     if (operation !== 'CREATE') {
       const { group, version, plural: resource } = definition;
-      const at = { namespace: place.namespace, name: place.name };
-      const answer = await asked({ verb: 'delete', group, version, resource, subresource, ...at });
+      const at = { namespace: nameAndNamespace.namespace, name: nameAndNamespace.name };
+      const answer = await isAllowed({ verb: 'delete', group, version, resource, subresource, ...at });
       if (!answer.allowed)
         deny(request, `cannot set an ownerRef on a resource you can't delete: ${describeDecision(answer)}`);
     }
     const blocked = newlyBlocked(request);
-    if (blocked.length === 0 || (await asked(finalizing('*', '*', '*'))).allowed) return;
+    if (blocked.length === 0 || (await isAllowed(finalizing('*', '*', '*'))).allowed) return;
     for (const owner of blocked) {
       const { group, plural, namespaced } = kindOf(owner, request);
-      const answer = await asked(finalizing(group, plural, owner.name, namespaced ? place.namespace : undefined));
+      const answer = await isAllowed(
+        finalizing(group, plural, owner.name, namespaced ? nameAndNamespace.namespace : undefined),
+      );
       if (answer.allowed) continue;
-      const why = "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on";
-      deny(request, `${why}: ${describeDecision(answer)}`);
+      const reason =
+        "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on";
+      deny(request, `${reason}: ${describeDecision(answer)}`);
     }
   }
 
   function kindOf({ apiVersion, kind }: Owner, request: AdmissionRequest): KindDefinition {
     const found = kinds.kinds.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
     if (found) return found;
-    const why = `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}`;
-    return deny(request, `${why}: no matches for kind "${kind}" in version "${apiVersion}"`);
+    const reason = `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}`;
+    return deny(request, `${reason}: no matches for kind "${kind}" in version "${apiVersion}"`);
   }
 
   return {
@@ -80,7 +86,7 @@ export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights:
   };
 }
 
-function deny({ definition, object }: AdmissionRequest, why: string): never {
+function deny({ definition, object }: AdmissionRequest, reason: string): never {
   const { group, plural: resource } = definition;
-  throw new ForbiddenError({ group, resource, name: nameForDenial(object) }, why);
+  throw new ForbiddenError({ group, resource, name: nameForDenial(object) }, reason);
 }

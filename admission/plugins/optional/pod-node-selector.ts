@@ -44,6 +44,6 @@ export function podNodeSelector(known: ObjectLookup, selectors: NodeSelectors): 
   };
 }
 
-function refuse(pod: KubeObject, why: string): never {
-  throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(pod) }, why);
+function refuse(pod: KubeObject, reason: string): never {
+  throw new ForbiddenError({ group: '', resource: 'pods', name: nameForDenial(pod) }, reason);
 }

@@ -20,7 +20,7 @@ const MEMORY_PRESSURE: Toleration = {
 };
 
 /** A 500 without a reason, used for both malformed annotations and whitelist conflicts. */
-const configError = (why: string) => new StatusError(500, '', why);
+const configError = (reason: string) => new StatusError(500, '', reason);
 
 /** Parses a namespace's annotation. Returns undefined if it is absent, and throws StatusError if it is not a list. */
 function annotatedTolerations(namespace: KubeObject | undefined, name: string): readonly Toleration[] | undefined {

@@ -27,10 +27,10 @@ export class TokenBuckets {
     const { perSecond, burst } = this.rate;
     const atMs = this.clock.monotonic();
     const before = this.#buckets.get(key) ?? { left: burst, atMs };
-    const there = Math.min(burst, before.left + ((atMs - before.atMs) / 1_000) * perSecond);
-    const isTaken = there >= 1;
+    const available = Math.min(burst, before.left + ((atMs - before.atMs) / 1_000) * perSecond);
+    const isTaken = available >= 1;
     this.#buckets.delete(key);
-    this.#buckets.set(key, { left: isTaken ? there - 1 : there, atMs });
+    this.#buckets.set(key, { left: isTaken ? available - 1 : available, atMs });
     if (this.#buckets.size > this.keysMax) this.#buckets.delete(this.#buckets.keys().next().value!);
     return isTaken;
   }

@@ -43,10 +43,14 @@ export async function fetchAccessReport(client: ClusterClient): Promise<AccessRe
 
 export function mergeReports(reports: readonly AccessReport[]): AccessReport {
   const rows = new Map<string, ReportedDenial>();
-  for (const refusal of reports.flatMap(({ refusals }) => refusals)) {
-    const key = JSON.stringify([refusal.who, refusal.what, refusal.why]);
+  for (const rejection of reports.flatMap(({ refusals }) => refusals)) {
+    const key = JSON.stringify([rejection.who, rejection.what, rejection.why]);
     const { count, last } = rows.get(key) ?? { count: 0, last: '' };
-    rows.set(key, { ...refusal, count: count + refusal.count, last: last > refusal.last ? last : refusal.last });
+    rows.set(key, {
+      ...rejection,
+      count: count + rejection.count,
+      last: last > rejection.last ? last : rejection.last,
+    });
   }
   return {
     since: reports.map(({ since }) => since).sort()[0] ?? '',

@@ -89,12 +89,12 @@ function typeRow(type: string, slots: number, shards: readonly OwnedShard[], isP
 
 /** Lists bidders, auctioneers, node-links and controllers, sorted by restarts and then by queue length. */
 function activeActorLines(shards: readonly OwnedShard[]): string[] {
-  const living = shards
+  const live = shards
     .flatMap(({ host, epoch, living: here }) => here.map((one) => ({ ...one, host, epoch })))
     .sort((a, b) => b.restarts - a.restarts || b.waiting - a.waiting || (a.address < b.address ? -1 : 1));
-  if (living.length === 0) return [];
-  const rows = living.slice(0, activeShownMax).map(activeActorRow);
-  const more = living.length - rows.length;
+  if (live.length === 0) return [];
+  const rows = live.slice(0, activeShownMax).map(activeActorRow);
+  const more = live.length - rows.length;
   return [
     '',
     ...columnsOf([['ACTOR', 'HOST', 'EPOCH', 'WAITING', 'RESTARTS', 'LAST ERROR'], ...rows]),

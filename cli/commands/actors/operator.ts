@@ -58,8 +58,8 @@ export class Operator {
     const reports =
       expect === 1 ? [first] : await this.gather<HostReport>(adminSubject, 'report', {}, expect, budgetMs);
     const all = [...new Map([first, ...reports].map((report) => [report.host, report])).values()];
-    const living = new Set(all.flatMap((report) => report.living));
-    const silent = [...living].filter((host) => !all.some((report) => report.host === host)).sort();
+    const live = new Set(all.flatMap((report) => report.living));
+    const silent = [...live].filter((host) => !all.some((report) => report.host === host)).sort();
     return { reports: all.sort((a, b) => (a.host < b.host ? -1 : 1)), silent };
   }
 

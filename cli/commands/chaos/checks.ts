@@ -61,8 +61,8 @@ export function watchCheck(watch: WatchChecker, load: ChaosLoad): Check {
   return check('watch', broken, `${load.acknowledged.length} writes, ${watch.resumes} resumes`);
 }
 
-export function notChecked(name: keyof typeof checkNames, why: string): Check {
-  return { name: checkNames[name], verdict: 'not checked', detail: why };
+export function notChecked(name: keyof typeof checkNames, reason: string): Check {
+  return { name: checkNames[name], verdict: 'not checked', detail: reason };
 }
 
 function check(name: keyof typeof checkNames, broken: readonly string[], detail: string): Check {

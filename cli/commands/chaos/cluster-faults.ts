@@ -126,12 +126,10 @@ export class ClusterFaults {
 
   async #killActor(select: string): Promise<Outcome> {
     const { reports } = await this.operator.hosts();
-    const living = reports.flatMap(({ types }) =>
-      types.flatMap(({ shards }) => shards.flatMap((shard) => shard.living)),
-    );
+    const live = reports.flatMap(({ types }) => types.flatMap(({ shards }) => shards.flatMap((shard) => shard.living)));
     const address = isGlob(select)
       ? pick(
-          living.map((one) => one.address),
+          live.map((one) => one.address),
           select,
           'living actor',
           this.random,
@@ -164,8 +162,8 @@ export class ClusterFaults {
   async #nodes(): Promise<string[]> {
     const { reports } = await this.operator.hosts();
     const links = reports.flatMap(({ types }) => types.filter(({ type }) => type === 'node-link'));
-    const living = links.flatMap(({ shards }) => shards.flatMap((shard) => shard.living));
-    return [...new Set(living.map(({ address }) => address.slice('node-link/'.length)))].sort();
+    const live = links.flatMap(({ shards }) => shards.flatMap((shard) => shard.living));
+    return [...new Set(live.map(({ address }) => address.slice('node-link/'.length)))].sort();
   }
 
   #relay<T>(node: string, method: AgentRelay['method'], message: unknown): Promise<T> {

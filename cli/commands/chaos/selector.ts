@@ -8,8 +8,8 @@ export function pick(candidates: readonly string[], select: string, what: string
   const matching = candidates.filter((name) => matches(select, name)).sort();
   const chosen = matching[Math.floor(random.next() * matching.length)];
   if (chosen !== undefined) return chosen;
-  const there = candidates.length === 0 ? 'there is none' : `there are ${shown(candidates)}`;
-  throw new ChaosError(`no ${what} is called ${select}: ${there}`);
+  const availableText = candidates.length === 0 ? 'there is none' : `there are ${shown(candidates)}`;
+  throw new ChaosError(`no ${what} is called ${select}: ${availableText}`);
 }
 
 function matches(select: string, name: string): boolean {

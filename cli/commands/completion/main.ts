@@ -6,7 +6,7 @@ import { type CompletionContext, completionContextsOf } from './command-words.js
 import { fishScript } from './fish-script.js';
 import { zshScript } from './zsh-script.js';
 
-const scripts: Readonly<Record<string, (places: readonly CompletionContext[]) => string>> = {
+const scripts: Readonly<Record<string, (contexts: readonly CompletionContext[]) => string>> = {
   bash: bashScript,
   zsh: zshScript,
   fish: fishScript,

@@ -14,8 +14,8 @@ function checkExpiry(name: string, certificate: X509Certificate, nowMs: number, 
     return bad(about, `is not valid before ${certificate.validFromDate.toISOString()}`, `check the clock, then ${fix}`);
   const days = Math.floor((Date.parse(certificate.validTo) - nowMs) / dayMs);
   if (days < 0) return bad(about, `expired ${-days} days ago`, fix);
-  const says = `expires in ${days} days`;
-  return days < soonDays ? warn(about, says, fix) : ok(about, says);
+  const message = `expires in ${days} days`;
+  return days < soonDays ? warn(about, message, fix) : ok(about, message);
 }
 
 /** The certificates of the client's kubeconfig, and the one that the server presented. */

@@ -23,13 +23,13 @@ export function flagFindings(flags: Flags, start: (...args: string[]) => string)
 
 function encryptionFindings(name: string | undefined, start: (...args: string[]) => string): Finding[] {
   const about = 'encryption';
-  const mend = `${start('--encryption-config', 'FILE')} (see docs/security/encryption-at-rest.md)`;
+  const fix = `${start('--encryption-config', 'FILE')} (see docs/security/encryption-at-rest.md)`;
   if (name === undefined)
     return [
       warn(
         about,
         'Secrets are not encrypted at rest: anyone with access to the disk, a backup or Redis can read them',
-        mend,
+        fix,
       ),
     ];
   const file = encryptionFile(name);

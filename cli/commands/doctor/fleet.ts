@@ -23,34 +23,34 @@ const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...fl
 const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the data directory)';
 
 /** A worker has no kubeconfig, so only its own state is checked. Throws if nothing can be checked. */
-export async function fleetFindings(folder: FleetDirectory): Promise<Finding[]> {
-  const fleet = folder.read();
+export async function fleetFindings(directory: FleetDirectory): Promise<Finding[]> {
+  const fleet = directory.read();
   if (process.getuid?.() !== 0) throw new Error(`only root can read the files of ${fleet.machine}: run this with sudo`);
   if (!runningCluster(path.join(fleet.data, 'machine'))) throw new Error(describeStopped(fleet));
   const problems = machineProblems(fleet).map((problem) => bad('processes', problem, readLog));
   const local = [
     ...(problems.length > 0 ? problems : [ok('processes', `all processes of ${fleet.machine} are ready`)]),
-    await reachabilityFinding(folder, fleet),
-    ...fileFindings(folder),
+    await reachabilityFinding(directory, fleet),
+    ...fileFindings(directory),
   ];
   if (!localControlPlaneNode(fleet)) return local;
-  const encryption = encryptionConfigOf(folder);
-  const audit = folder.readSettings().flags['--audit-policy']?.at(-1);
+  const encryption = encryptionConfigOf(directory);
+  const audit = directory.readSettings().flags['--audit-policy']?.at(-1);
   const flags = {
     ...(encryption && { '--encryption-config': encryption }),
-    ...(audit && { '--audit-policy': path.resolve(folder.directory, audit) }),
+    ...(audit && { '--audit-policy': path.resolve(directory.directory, audit) }),
   };
   return [
-    ...(await apiFindings(folder).catch((error: Error) => [bad('API', error.message, readLog)])),
+    ...(await apiFindings(directory).catch((error: Error) => [bad('API', error.message, readLog)])),
     ...flagFindings(flags, setCommand),
     ...local,
-    await settingsFinding(folder),
+    await settingsFinding(directory),
     availabilityFinding(fleet),
   ];
 }
 
-async function apiFindings(folder: FleetDirectory): Promise<Finding[]> {
-  const client = await ClusterClient.connect({ kubeconfig: folder.kubeconfig });
+async function apiFindings(directory: FleetDirectory): Promise<Finding[]> {
+  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig });
   try {
     const anonymous = await requestAnonymously(client.config, '/api/v1/secrets?limit=1');
     const renew = `the control plane renews it; \`${commandLine('certs')}\` shows all certificates`;
@@ -63,9 +63,9 @@ async function apiFindings(folder: FleetDirectory): Promise<Finding[]> {
   }
 }
 
-async function reachabilityFinding(folder: FleetDirectory, { controlMachines, ports }: Fleet): Promise<Finding> {
+async function reachabilityFinding(directory: FleetDirectory, { controlMachines, ports }: Fleet): Promise<Finding> {
   const answers = controlMachines.map(({ name, address }) =>
-    fetchFleetFacts(`${hostIn(address)}:${ports.join}`, folder.secret('ca')).then(
+    fetchFleetFacts(`${hostIn(address)}:${ports.join}`, directory.secret('ca')).then(
       () => [],
       (error: Error) => [`${name} at ${address} (${error.message})`],
     ),
@@ -76,8 +76,8 @@ async function reachabilityFinding(folder: FleetDirectory, { controlMachines, po
   return bad('control plane', `no response from ${unreachable.join(', ')}`, fix);
 }
 
-async function settingsFinding(folder: FleetDirectory): Promise<Finding> {
-  const states = await nodeStates(folder);
+async function settingsFinding(directory: FleetDirectory): Promise<Finding> {
+  const states = await nodeStates(directory);
   const revisions = new Set(
     states.flatMap(({ status, isOutdated }) => status?.settings.revision ?? (isOutdated ? 0 : [])),
   );
@@ -92,10 +92,10 @@ function availabilityFinding(fleet: Fleet): Finding {
   return warn(about, warning, 'see docs/install/high-availability.md');
 }
 
-function fileFindings(folder: FleetDirectory): Finding[] {
-  const secrets = [folder.kubeconfig, folder.path('redisAdmin'), folder.path('redisReplica')];
-  const others = ['settings.json', 'tls', 'keys'].map((name) => path.join(folder.directory, name));
+function fileFindings(directory: FleetDirectory): Finding[] {
+  const secrets = [directory.kubeconfig, directory.path('redisAdmin'), directory.path('redisReplica')];
+  const others = ['settings.json', 'tls', 'keys'].map((name) => path.join(directory.directory, name));
   const files = [...secrets, ...others].filter((file) => existsSync(file));
   const open = files.flatMap((file) => modeFinding('keys', file) ?? []).filter(({ verdict }) => verdict !== 'ok');
-  return open.length > 0 ? open : [ok('keys', `only root can read the keys in ${folder.directory}`)];
+  return open.length > 0 ? open : [ok('keys', `only root can read the keys in ${directory.directory}`)];
 }

@@ -32,18 +32,18 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       throw new Error('--bus and --store do not apply: a fleet runs its own NATS and Redis');
     return report(await (await import('./fleet.js')).fleetFindings(fleet), output, '');
   }
-  const folder = path.resolve(data);
-  const run = runningCluster(folder);
-  assertRunning(folder, run !== undefined);
-  const start = startCommandFormatter(folder, run?.flags ?? {});
-  const client = await ClusterClient.connect({ data: folder });
+  const directory = path.resolve(data);
+  const run = runningCluster(directory);
+  assertRunning(directory, run !== undefined);
+  const start = startCommandFormatter(directory, run?.flags ?? {});
+  const client = await ClusterClient.connect({ data: directory });
   try {
     const anonymous = await requestAnonymously(client.config, '/api/v1/secrets?limit=1');
     const findings = [
       ...(await accessFindings(client, anonymous.status, start)),
       ...(run?.flags ? flagFindings(run.flags, start) : []),
       ...certificateFindings(client, anonymous.certificate, `restart the cluster to renew it: ${start()}`),
-      ...fileFindings(folder),
+      ...fileFindings(directory),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');
@@ -59,22 +59,22 @@ const defaultData = './.troupe';
  * Returns this machine's fleet, unless the options or a cluster running in the default data directory select another.
  */
 function selectFleet({ data, fleet, bus, store }: DoctorOptions): FleetDirectory | undefined {
-  const folder = new FleetDirectory(fleet ?? FLEET_FILE);
-  if (fleet !== undefined) return folder;
-  if (!folder.exists) return undefined;
-  if (data !== undefined) return path.resolve(data) === folder.read().data ? folder : undefined;
-  return (bus ?? store) !== undefined || runningCluster(defaultData) ? undefined : folder;
+  const directory = new FleetDirectory(fleet ?? FLEET_FILE);
+  if (fleet !== undefined) return directory;
+  if (!directory.exists) return undefined;
+  if (data !== undefined) return path.resolve(data) === directory.read().data ? directory : undefined;
+  return (bus ?? store) !== undefined || runningCluster(defaultData) ? undefined : directory;
 }
 
 /** These are persisted in the data directory, so a restart need not repeat them. */
 const persistedFlags = ['--api', '--runtime', '--nodes'];
 
 /** Returns a function that formats the cluster's start command with some flags added or replaced. */
-function startCommandFormatter(folder: string, flags: Flags): (...args: string[]) => string {
+function startCommandFormatter(directory: string, flags: Flags): (...args: string[]) => string {
   return (...args) => {
     const asBefore = Object.entries(flags).filter(([name]) => !persistedFlags.includes(name) && !args.includes(name));
-    const words = asBefore.flatMap(([name, value]) => (value === 'true' ? [name] : [name, value]));
-    return commandLine('up', [...dataFlag(folder), ...words, ...args]);
+    const flagArgs = asBefore.flatMap(([name, value]) => (value === 'true' ? [name] : [name, value]));
+    return commandLine('up', [...dataFlag(directory), ...flagArgs, ...args]);
   };
 }
 
@@ -82,18 +82,21 @@ const separateProcessesNote =
   'Hosts and gateways run as separate processes: check their --encryption-config and --audit-policy yourself, and pass --bus and --store to check NATS and Redis.\n';
 
 /** Throws if no cluster is running. A gateway's data directory, which has a kubeconfig but no store, is accepted. */
-function assertRunning(folder: string, runs: boolean): void {
+function assertRunning(directory: string, runs: boolean): void {
   if (runs) return;
-  const isStopped = existsSync(path.join(folder, 'store'));
-  if (!isStopped && existsSync(path.join(folder, 'admin.kubeconfig'))) return;
+  const isStopped = existsSync(path.join(directory, 'store'));
+  if (!isStopped && existsSync(path.join(directory, 'admin.kubeconfig'))) return;
   throw new Error(
-    `no cluster is running in ${displayPath(folder)}; start one with: ${commandLine('up', dataFlag(folder))}`,
+    `no cluster is running in ${displayPath(directory)}; start one with: ${commandLine('up', dataFlag(directory))}`,
   );
 }
 
 /** Checks only the directory and the kubeconfig: a user who cannot enter the directory can read nothing in it. */
-function fileFindings(folder: string): Finding[] {
-  const found = [modeFinding('data folder', folder), modeFinding('kubeconfig', path.join(folder, 'admin.kubeconfig'))];
+function fileFindings(directory: string): Finding[] {
+  const found = [
+    modeFinding('data folder', directory),
+    modeFinding('kubeconfig', path.join(directory, 'admin.kubeconfig')),
+  ];
   return found.filter((finding) => finding !== undefined);
 }
 

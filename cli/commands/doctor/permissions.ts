@@ -73,8 +73,8 @@ export function defaultAccountFindings(bindings: readonly Binding[]): Finding[] 
   const names = summarizeNames(
     found.map(({ metadata }) => [metadata.namespace, metadata.name].filter(Boolean).join('/')),
   );
-  const mend = 'bind the role to a dedicated service account instead: kubectl create serviceaccount NAME';
-  return [warn(about, `default service accounts are granted permissions by ${names}`, mend)];
+  const fix = 'bind the role to a dedicated service account instead: kubectl create serviceaccount NAME';
+  return [warn(about, `default service accounts are granted permissions by ${names}`, fix)];
 }
 
 const level = 'pod-security.kubernetes.io/enforce';
@@ -89,8 +89,8 @@ export function podSecurityFindings(namespaces: readonly Namespace[]): Finding[]
     )
     .map(({ metadata }) => metadata.name);
   if (open.length === 0) return [ok(about, 'every namespace rejects privileged pods')];
-  const mend = `kubectl label --overwrite namespace ${open.slice(0, 5).join(' ')} ${level}=baseline`;
+  const fix = `kubectl label --overwrite namespace ${open.slice(0, 5).join(' ')} ${level}=baseline`;
   return [
-    warn(about, `privileged pods, which have root access to their node, are allowed in ${summarizeNames(open)}`, mend),
+    warn(about, `privileged pods, which have root access to their node, are allowed in ${summarizeNames(open)}`, fix),
   ];
 }

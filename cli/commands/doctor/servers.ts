@@ -34,8 +34,8 @@ function authenticationFinding({ name, flag }: Server, hasUser: boolean, isRemot
   const about = `${name}: rights`;
   if (hasUser) return ok(about, `${flag} specifies a user`);
   const who = isRemote ? 'anyone who can reach the server' : 'every user of this machine';
-  const says = `${flag} specifies no user, so unless key files are used, ${who} can read and modify the whole cluster`;
-  return (isRemote ? bad : warn)(about, says, 'see troupe rights --help and docs/install/manual.md');
+  const message = `${flag} specifies no user, so unless key files are used, ${who} can read and modify the whole cluster`;
+  return (isRemote ? bad : warn)(about, message, 'see troupe rights --help and docs/install/manual.md');
 }
 
 function tlsFinding({ name, flag, secure, caFlag }: Server, remote: readonly URL[]): Finding {

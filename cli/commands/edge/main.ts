@@ -57,17 +57,17 @@ const fetchProxyStatus = (client: ClusterClient, node: string | undefined): Prom
   queryNodes(client, node, (proxy) => client.get<IngressProxyStatus>(`${proxy}/edge`));
 
 /** Queries `node`, or else the first node that runs the proxy: all nodes serve the same routes. */
-async function queryNodes<Told>(
+async function queryNodes<Reported>(
   client: ClusterClient,
   node: string | undefined,
-  ask: (proxy: string) => Promise<Told>,
-): Promise<Told> {
+  ask: (proxy: string) => Promise<Reported>,
+): Promise<Reported> {
   const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
   const names = items.map(({ metadata }) => metadata.name);
   if (node !== undefined && !names.includes(node)) throw new Error(`node ${node} not found`);
   for (const name of node === undefined ? names : [node]) {
-    const told = await ignoreNotFound(ask(`/api/v1/nodes/${encodeURIComponent(name)}/proxy`));
-    if (told !== undefined) return told;
+    const status = await ignoreNotFound(ask(`/api/v1/nodes/${encodeURIComponent(name)}/proxy`));
+    if (status !== undefined) return status;
   }
   throw new Error(NOT_RUNNING);
 }

@@ -91,23 +91,23 @@ function openLines(status: IngressProxyStatus): string[] {
   const [listener] = status.listeners.filter(
     ({ id, serves }) => serves.protocol === 'HTTP' && status.places[id]?.length,
   );
-  const place = listener && status.places[listener.id]![0];
-  if (!place) return [];
-  const port = place.endsWith(':80') ? '' : place.slice(place.lastIndexOf(':'));
+  const address = listener && status.places[listener.id]![0];
+  if (!address) return [];
+  const port = address.endsWith(':80') ? '' : address.slice(address.lastIndexOf(':'));
   const served = hostsOf(status).filter(({ rules }) => rules.length > 0);
   const own = served.find(({ name }) => name === '' || name === 'localhost' || name.endsWith('.localhost'));
   const path = ({ rules }: VirtualHost) =>
     rules.some(({ path: { value } }) => value === '/') ? '/' : rules[0]!.path.value;
-  const isLocal = place.startsWith('127.');
+  const isLocal = address.startsWith('127.');
   if (own) {
-    const host = own.name.replace('*', 'x') || (isLocal ? 'localhost' : place.slice(0, place.lastIndexOf(':')));
+    const host = own.name.replace('*', 'x') || (isLocal ? 'localhost' : address.slice(0, address.lastIndexOf(':')));
     return ['', `Open          http://${host}${port}${path(own)}`];
   }
   const [first] = served;
   return first
     ? [
         '',
-        `Try           curl -H 'Host: ${first.name.replace('*', 'x')}' http://${place.replace(/:80$/, '')}${path(first)}`,
+        `Try           curl -H 'Host: ${first.name.replace('*', 'x')}' http://${address.replace(/:80$/, '')}${path(first)}`,
       ]
     : [];
 }

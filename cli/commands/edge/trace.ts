@@ -18,7 +18,9 @@ export interface UrlTrace {
 
 export function traceUrl(status: IngressProxyStatus, url: URL, method: string): UrlTrace {
   const port = Number(url.port) || (url.protocol === 'https:' ? 443 : 80);
-  const listener = status.listeners.find(({ id }) => status.places[id]?.some((place) => place.endsWith(`:${port}`)));
+  const listener = status.listeners.find(({ id }) =>
+    status.places[id]?.some((address) => address.endsWith(`:${port}`)),
+  );
   if (!listener) return { steps: [noListener(status, port)], outcome: 'It fails: connection refused.' };
   const listens: Step = {
     about: 'port',
@@ -90,10 +92,11 @@ function withAction(
   steps: readonly Step[],
 ): UrlTrace {
   if (action.kind === 'redirect') {
-    const why = serves.protocol === 'HTTP' && action.scheme === 'https' ? ', because the host has a certificate' : '';
+    const reason =
+      serves.protocol === 'HTTP' && action.scheme === 'https' ? ', because the host has a certificate' : '';
     return {
       steps,
-      outcome: `It is redirected (${action.status}) to ${action.location ?? action.scheme ?? 'the same scheme'}${why}.`,
+      outcome: `It is redirected (${action.status}) to ${action.location ?? action.scheme ?? 'the same scheme'}${reason}.`,
     };
   }
   if (action.kind === 'answer') return { steps, outcome: `It fails: ${action.status}.` };

@@ -27,8 +27,8 @@ export interface DaemonPlacement {
 export function daemonPlacement(set: DaemonSet, nodes: readonly Node[], pods: readonly Pod[]): DaemonPlacement {
   const own = pods.filter((pod) => controllerOf(pod)?.uid === set.metadata.uid);
   const template = daemonTemplate(set);
-  const places = groupPodsByNode(template, nodes.flatMap(nodeItemOf), own.flatMap(podItemOf));
-  const [wanted, others] = [places.filter(({ starts }) => starts), places.filter(({ starts }) => !starts)];
+  const nodePods = groupPodsByNode(template, nodes.flatMap(nodeItemOf), own.flatMap(podItemOf));
+  const [wanted, others] = [nodePods.filter(({ starts }) => starts), nodePods.filter(({ starts }) => !starts)];
   return {
     daemonSet: keyOfObject(set),
     nodes: nodes.length,
@@ -37,20 +37,20 @@ export function daemonPlacement(set: DaemonSet, nodes: readonly Node[], pods: re
     lacking: namesOf(wanted.filter(({ pods: { length } }) => length === 0)),
     waiting: own.filter(({ spec }) => !spec.nodeName).map(waitOf),
     staying: namesOf(others.filter(({ stays, pods: { length } }) => stays && length > 0)),
-    skipped: obstaclesOf(others, (node) => hurdlesOf(template, node)),
+    skipped: obstaclesOf(others, (node) => blockersOf(template, node)),
   };
 }
 
 const nodeItemOf = (node: Node): NodeItem[] => [nodesView.project(node, node.metadata.name) ?? []].flat();
 const podItemOf = (pod: Pod): PodItem[] => [podsView.project(pod, keyOfObject(pod)) ?? []].flat();
-const namesOf = (places: readonly NodePods[]) => places.map(({ node }) => node.name);
+const namesOf = (nodePods: readonly NodePods[]) => nodePods.map(({ node }) => node.name);
 
 function waitOf(pod: Pod) {
   const message = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message ?? '';
   return { pod: pod.metadata.name, node: podItemOf(pod)[0]?.targetNode ?? '', message };
 }
 
-function hurdlesOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem): Hurdle[] {
+function blockersOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem): Hurdle[] {
   const { nodeName, nodeSelector, affinity, tolerations = [] } = spec ?? {};
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return [
@@ -61,10 +61,10 @@ function hurdlesOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem):
 }
 
 /** Groups nodes by their hurdles. Sorts by the fewest required changes, then by the most nodes affected. */
-function obstaclesOf(places: readonly NodePods[], hurdlesAt: (node: NodeItem) => Hurdle[]): Obstacle[] {
-  const groups = Map.groupBy(places, ({ node }) => JSON.stringify(hurdlesAt(node)));
+function obstaclesOf(nodePods: readonly NodePods[], blockersAt: (node: NodeItem) => Hurdle[]): Obstacle[] {
+  const groups = Map.groupBy(nodePods, ({ node }) => JSON.stringify(blockersAt(node)));
   const obstacles = [...groups.values()].map((alike) => ({
-    hurdles: hurdlesAt(alike[0]!.node),
+    hurdles: blockersAt(alike[0]!.node),
     nodes: alike.length,
     names: namesOf(alike),
   }));

@@ -102,17 +102,17 @@ function scoreLines({ node, weights = {} }: Shown, { best, runsOn }: Hypothetica
   if (best.length === 0) return [];
   const isListed = !runsOn || best.some((each) => each.node === runsOn.node);
   const shown = isListed ? best : [...best, runsOn];
-  const plugIns = [...new Set(shown.flatMap(({ parts }) => Object.keys(parts)))];
-  const differs = (plugIn: string) => new Set(shown.map(({ parts }) => points(parts[plugIn] ?? 0))).size > 1;
-  const columns = plugIns.filter(differs);
-  const same = plugIns.filter((plugIn) => !differs(plugIn));
-  const named = (plugIn: string) => `${plugIn}×${weights[plugIn] ?? 1}`;
+  const plugins = [...new Set(shown.flatMap(({ parts }) => Object.keys(parts)))];
+  const differs = (plugin: string) => new Set(shown.map(({ parts }) => points(parts[plugin] ?? 0))).size > 1;
+  const columns = plugins.filter(differs);
+  const same = plugins.filter((plugin) => !differs(plugin));
+  const named = (plugin: string) => `${plugin}×${weights[plugin] ?? 1}`;
   const row = (each: ScoredNode) => [
     `${each.node}${each.node === node ? ' (runs there)' : ''}`,
     points(each.total),
-    ...columns.map((plugIn) => points(each.parts[plugIn] ?? 0)),
+    ...columns.map((plugin) => points(each.parts[plugin] ?? 0)),
   ];
-  const rest = same.map((plugIn) => `${named(plugIn)} ${points(shown[0]!.parts[plugIn] ?? 0)}`).join(', ');
+  const rest = same.map((plugin) => `${named(plugin)} ${points(shown[0]!.parts[plugin] ?? 0)}`).join(', ');
   return [
     'Scores, the best first; chance decides among equals:',
     ...indented([

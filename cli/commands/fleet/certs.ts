@@ -39,15 +39,15 @@ export async function certs(options: CertsOptions): Promise<void> {
 
 /** On a fleet machine, all of the fleet's certificates. Elsewhere, or with an explicit kubeconfig, only the API's. */
 async function collectCertificates(options: CertsOptions): Promise<readonly ObservedCertificate[]> {
-  const folder = new FleetDirectory(options.fleet);
-  if (!folder.exists || options.kubeconfig || options.data) return collectApiCertificates(options);
-  const fleet = folder.read();
+  const directory = new FleetDirectory(options.fleet);
+  if (!directory.exists || options.kubeconfig || options.data) return collectApiCertificates(options);
+  const fleet = directory.read();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) process.stderr.write(`${lostAddress}\n`);
-  const isControl = localControlPlaneNode(fleet) !== undefined;
+  const isControlPlane = localControlPlaneNode(fleet) !== undefined;
   return [
-    ...(isControl ? await collectApiCertificates({ kubeconfig: folder.kubeconfig }) : []),
-    ...(await fleetCertificates(folder)),
+    ...(isControlPlane ? await collectApiCertificates({ kubeconfig: directory.kubeconfig }) : []),
+    ...(await fleetCertificates(directory)),
   ];
 }
 
@@ -58,14 +58,14 @@ async function collectApiCertificates(options: ConnectOptions): Promise<readonly
   const { server, caData, caFile } = client.config.getCurrentCluster()!;
   const user = client.config.getCurrentUser();
   const { hostname, port } = new URL(server);
-  const place = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
+  const endpoint = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
   const own = certificateIn(user?.certData, user?.certFile);
   return [
     {
       what: 'API server',
       where: server,
       renewedBy: 'the API server, after two thirds of its lifetime',
-      seen: await fetchServerCertificate(place),
+      seen: await fetchServerCertificate(endpoint),
     },
     {
       what: 'authority of the API',

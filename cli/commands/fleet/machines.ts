@@ -53,9 +53,9 @@ export async function printJoinToken(
 }
 
 function createJoinCommand(records: FleetRecords, options: MachinesOptions, wanted: TokenOptions): Promise<string> {
-  const folder = new FleetDirectory(options.fleet);
-  const caHash = hashCaKey(readFileSync(folder.path('ca'), 'utf8'));
-  const context = { fleet: folder.read(), caHash, records, random: new SystemRandom() };
+  const directory = new FleetDirectory(options.fleet);
+  const caHash = hashCaKey(readFileSync(directory.path('ca'), 'utf8'));
+  const context = { fleet: directory.read(), caHash, records, random: new SystemRandom() };
   return createJoinToken(wanted, context, Date.now()).then((token) => commandLine('join', [token]));
 }
 
@@ -63,8 +63,9 @@ function createJoinCommand(records: FleetRecords, options: MachinesOptions, want
 export async function replaceMachine(name: string, options: MachinesOptions): Promise<void> {
   const line = await withCluster(options, async (records) => {
     const { address } = await getMachine(name, records);
-    const why = address === undefined ? undefined : findReplaceBlocker(name, await readControlPlane(records, options));
-    if (why !== undefined) throw new Error(why);
+    const reason =
+      address === undefined ? undefined : findReplaceBlocker(name, await readControlPlane(records, options));
+    if (reason !== undefined) throw new Error(reason);
     return createJoinCommand(records, options, { isControl: address !== undefined, uses: 1, hours: 1, replaces: name });
   });
   process.stdout.write(
@@ -76,8 +77,9 @@ export async function replaceMachine(name: string, options: MachinesOptions): Pr
 export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
   await withCluster(options, async (records) => {
     const { address } = await getMachine(name, records);
-    const why = address === undefined ? undefined : findRemoveBlocker(name, await readControlPlane(records, options));
-    if (why !== undefined) throw new Error(why);
+    const reason =
+      address === undefined ? undefined : findRemoveBlocker(name, await readControlPlane(records, options));
+    if (reason !== undefined) throw new Error(reason);
     await records.deleteMachine(name);
   });
   process.stdout.write(

@@ -10,13 +10,13 @@ import { resolveSettingName } from '../../../fleet/settings/setting-flags.js';
 
 /** Never prints file contents, which may be secret. On a worker, prints that machine's settings. */
 export async function listSettings(options: MachinesOptions): Promise<void> {
-  const folder = new FleetDirectory(options.fleet);
-  const fleet = folder.read();
-  const { revision, flags, files, machineFlags } = folder.readSettings();
-  const isControl = localControlPlaneNode(fleet) !== undefined;
-  const records = isControl ? folder.readMachines() : [{ name: fleet.machine, settings: machineFlags }];
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.read();
+  const { revision, flags, files, machineFlags } = directory.readSettings();
+  const isControlPlane = localControlPlaneNode(fleet) !== undefined;
+  const records = isControlPlane ? directory.readMachines() : [{ name: fleet.machine, settings: machineFlags }];
   const machines = Object.fromEntries(records.flatMap(({ name, settings }) => (settings ? [[name, settings]] : [])));
-  const states = isControl ? await nodeStates(folder) : [];
+  const states = isControlPlane ? await nodeStates(directory) : [];
   const controlPlane = Object.fromEntries(states.map((state) => [state.name, describe(state)]));
   if (options.output === 'json')
     return print(JSON.stringify({ revision, cluster: flags, machines, controlPlane }, undefined, 2));
@@ -31,7 +31,8 @@ export async function listSettings(options: MachinesOptions): Promise<void> {
       ? columnsOf([['SETTING', 'VALUE', 'SCOPE'], ...rows]).join('\n')
       : 'All settings have their defaults.',
   );
-  if (isControl) print(`\n${columnsOf([['CONTROL-PLANE NODE', 'STATE'], ...Object.entries(controlPlane)]).join('\n')}`);
+  if (isControlPlane)
+    print(`\n${columnsOf([['CONTROL-PLANE NODE', 'STATE'], ...Object.entries(controlPlane)]).join('\n')}`);
 }
 
 function describe({ status, error, isOutdated }: NodeState): string {

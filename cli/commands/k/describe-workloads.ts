@@ -13,8 +13,8 @@ const UNSET = '<unset>';
 function podsStatus(pods: readonly ApiObject[] | undefined): Facts {
   if (!pods) return {};
   const count = (phase: string) => pods.filter(({ status }) => status?.phase === phase).length;
-  const living = `${count('Running')} Running / ${count('Pending')} Waiting`;
-  return { 'Pods Status': `${living} / ${count('Succeeded')} Succeeded / ${count('Failed')} Failed` };
+  const podCounts = `${count('Running')} Running / ${count('Pending')} Waiting`;
+  return { 'Pods Status': `${podCounts} / ${count('Succeeded')} Succeeded / ${count('Failed')} Failed` };
 }
 
 const replicas: Summary = ({ spec, status }, pods) => ({

@@ -26,14 +26,14 @@ export async function k(args: readonly string[]): Promise<number> {
     code = result;
   });
   try {
-    const words = normalizeArgs(helpAsFlag(args));
+    const argv = normalizeArgs(helpAsFlag(args));
     const names = program.commands.map((command) => command.name());
-    const unknown = checkCommand(words, names);
+    const unknown = checkCommand(argv, names);
     if (unknown) throw new Error(unknown);
-    const chosen = program.commands.find((command) => command.name() === words[0]);
+    const chosen = program.commands.find((command) => command.name() === argv[0]);
     const lost = checkNpmFlags(chosen, process.env);
     if (lost) throw new Error(lost);
-    await program.parseAsync(words, { from: 'user' });
+    await program.parseAsync(argv, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
     process.stderr.write(`${messageOf(error as Error)}\n`);
@@ -57,11 +57,11 @@ export function createClientCommand(finish: (code: number) => void): Command {
       .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
       .addHelpText('after', `\nExamples:\n${lines.map((line) => `  ${commandText('k', line)}`).join('\n')}\n`)
       .action(async (...given: unknown[]) => {
-        const words = given
+        const argv = given
           .slice(0, -2)
           .flat()
           .filter((word) => word !== undefined) as string[];
-        finish(await inSession(words, given.at(-2) as O & CommonOptions, work));
+        finish(await inSession(argv, given.at(-2) as O & CommonOptions, work));
       });
   addReading(command);
   addWriting(command);
@@ -195,8 +195,8 @@ function addContainers(command: AddCommand): void {
     'exec <pod> <command...>',
     'Run a command in a container',
     ['exec -it hello-abc -- sh', 'exec deploy/hello -- ls /www'],
-    async (session, [pod, ...words], options: ExecOptions) =>
-      (await import('./exec.js')).exec(session, pod!, words, options),
+    async (session, [pod, ...commandArgs], options: ExecOptions) =>
+      (await import('./exec.js')).exec(session, pod!, commandArgs, options),
   )
     .option('-c, --container <name>', 'Container name')
     .option('-i, --stdin', 'Pass stdin to the container')

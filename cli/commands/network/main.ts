@@ -32,14 +32,14 @@ export async function showNetwork(options: NetworkOptions): Promise<void> {
 export async function traceNetwork(podName: string, service: string, options: NetworkOptions): Promise<void> {
   await withClient(options, async (client) => {
     const namespace = options.namespace ?? client.namespace;
-    const asked = parseServiceReference(service, namespace);
+    const reference = parseServiceReference(service, namespace);
     const name = podName.replace(/^pods?\//, '');
     const pod = await ignoreNotFound(
       client.get<Pod>(`/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}`),
     );
     if (!pod) throw new Error(`pod ${name} not found in namespace ${namespace}; use -n to select another namespace`);
     if (!pod.spec?.nodeName) throw new Error(`pod ${name} is not scheduled yet; troupe explain-placement shows why`);
-    const trace = traceConnection(await fetchTraceFacts(client, pod, asked));
+    const trace = traceConnection(await fetchTraceFacts(client, pod, reference));
     if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
     return { told: trace, lines: traceLines(trace) };
   });

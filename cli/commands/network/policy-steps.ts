@@ -27,9 +27,11 @@ type Finding = Omit<Step, 'about' | 'says'> & {
 const NAMED_MAX = 3;
 const WAYS: readonly Direction[] = ['out', 'in'];
 
-export function policySteps(facts: TraceFacts, ends: readonly ServiceEndpoint[], protocol: string): PolicySteps {
-  const findings = WAYS.flatMap((way) => ends.flatMap((end) => findingOf(facts, way, end, protocol) ?? []));
-  const alike = Map.groupBy(findings, ({ end: _end, ...said }) => JSON.stringify(said));
+export function policySteps(facts: TraceFacts, endpoints: readonly ServiceEndpoint[], protocol: string): PolicySteps {
+  const findings = WAYS.flatMap((direction) =>
+    endpoints.flatMap((end) => findingOf(facts, direction, end, protocol) ?? []),
+  );
+  const alike = Map.groupBy(findings, ({ end: _end, ...finding }) => JSON.stringify(finding));
   const steps = [...alike.values()].map((group): Step => {
     const { way, says, end: _end, ...rest } = group[0]!;
     const names = group.slice(0, NAMED_MAX).map(({ end }) => endpointText(facts, end));
@@ -40,7 +42,7 @@ export function policySteps(facts: TraceFacts, ends: readonly ServiceEndpoint[],
     podWith(facts, address)?.spec?.nodeName !== facts.client.spec?.nodeName;
   return {
     steps,
-    open: ends.filter((end) => !findings.some((one) => one.end === end && one.remedy)),
+    open: endpoints.filter((end) => !findings.some((one) => one.end === end && one.remedy)),
     closedToNode: findings.filter(({ way, end }) => way === 'in' && isElsewhere(end)).map(({ end }) => end),
   };
 }

@@ -17,7 +17,7 @@ export function ruleLines(
   const { namespace = '', name } = policy.metadata;
   if (rules.length === 0)
     return [`${namespace}/${name} has no ${directionNames[direction]} rule, so it allows nothing`];
-  const why = ({ peers = [], ports = [], isPeer, isPort }: EvaluatedRule) => {
+  const reason = ({ peers = [], ports = [], isPeer, isPort }: EvaluatedRule) => {
     const whom = peers.map((peer) => peerText(peer, namespace)).join(' or ') || 'any peer';
     const where = ports.map(portText).join(', ') || 'any port';
     if (isPeer && isPort) return `allows it (${whom}; ${where})`;
@@ -27,7 +27,7 @@ export function ruleLines(
     ];
     return reasons.join('; ');
   };
-  return rules.map((rule, i) => `${namespace}/${name} ${directionNames[direction]}[${i}]: ${why(rule)}`);
+  return rules.map((rule, i) => `${namespace}/${name} ${directionNames[direction]}[${i}]: ${reason(rule)}`);
 }
 
 function peerText({ ipBlock, podSelector, namespaceSelector }: Peer, namespace: string): string {

@@ -13,12 +13,12 @@ export interface ServiceReference {
 /** `namespace` is the default namespace. Throws a one-line Error. */
 export function parseServiceReference(text: string, namespace: string): ServiceReference {
   const [, host = '', port] = /^(?:(?:svc|service|services)\/)?([a-z0-9.-]+?)\.?(?::([a-z0-9-]+))?$/i.exec(text) ?? [];
-  const [name = '', place = namespace, ...rest] = host.toLowerCase().split('.');
+  const [name = '', targetNamespace = namespace, ...rest] = host.toLowerCase().split('.');
   const isOfCluster =
     rest.length === 0 || (rest[0] === 'svc' && ['', 'cluster.local'].includes(rest.slice(1).join('.')));
-  if (!name || !place || !isOfCluster || /^\d+$/.test(place))
+  if (!name || !targetNamespace || !isOfCluster || /^\d+$/.test(targetNamespace))
     throw new Error(
       `${JSON.stringify(text)} is not a valid Service name: use NAME or NAME.NAMESPACE, optionally with :PORT`,
     );
-  return { name, namespace: place, port };
+  return { name, namespace: targetNamespace, port };
 }

@@ -31,37 +31,41 @@ interface TracedPolicies extends KnownPolicies {
 }
 
 /** Turns a 404 into undefined. */
-export async function ignoreNotFound<T>(asked: Promise<T>): Promise<T | undefined> {
+export async function ignoreNotFound<T>(response: Promise<T>): Promise<T | undefined> {
   try {
-    return await asked;
+    return await response;
   } catch (error) {
     if (error instanceof ServerError && error.status.code === 404) return undefined;
     throw error;
   }
 }
 
-export async function fetchTraceFacts(client: ClusterClient, pod: Pod, asked: ServiceReference): Promise<TraceFacts> {
-  const [from, to] = [pod.metadata.namespace ?? '', asked.namespace];
+export async function fetchTraceFacts(
+  client: ClusterClient,
+  pod: Pod,
+  reference: ServiceReference,
+): Promise<TraceFacts> {
+  const [from, to] = [pod.metadata.namespace ?? '', reference.namespace];
   const list = async <T>(path: string, query?: Readonly<Record<string, string>>) =>
     (await client.get<{ readonly items: readonly T[] }>(path, query)).items;
   const policiesIn = (namespace: string) =>
     list<NetworkPolicy>(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`);
-  const labelSelector = `kubernetes.io/service-name=${asked.name}`;
+  const labelSelector = `kubernetes.io/service-name=${reference.name}`;
   const [service, slices, pods, node, ofClient, ofPods] = await Promise.all([
-    ignoreNotFound(client.get<Service>(`/api/v1/namespaces/${to}/services/${asked.name}`)),
+    ignoreNotFound(client.get<Service>(`/api/v1/namespaces/${to}/services/${reference.name}`)),
     list<EndpointSlice>(`/apis/discovery.k8s.io/v1/namespaces/${to}/endpointslices`, { labelSelector }),
     list<Pod>(`/api/v1/namespaces/${to}/pods`),
-    fetchNetworkStatus(client, pod.spec?.nodeName ?? '', { service: `${to}/${asked.name}` }),
+    fetchNetworkStatus(client, pod.spec?.nodeName ?? '', { service: `${to}/${reference.name}` }),
     policiesIn(from),
     from === to ? [] : policiesIn(to),
   ]);
   const alike = service
     ? []
-    : await list<Service>('/api/v1/services', { fieldSelector: `metadata.name=${asked.name}` });
+    : await list<Service>('/api/v1/services', { fieldSelector: `metadata.name=${reference.name}` });
   const selected = pods.filter(({ metadata }) => isSelected(service, metadata.labels));
   return {
     client: pod,
-    target: asked,
+    target: reference,
     service,
     elsewhere: alike.map(({ metadata }) => metadata.namespace ?? ''),
     slices,

@@ -47,9 +47,9 @@ export function traceConnection(facts: TraceFacts): Trace {
 }
 
 function missingService({ target, elsewhere, client }: TraceFacts): Step {
-  const there = elsewhere[0];
-  const remedy = there
-    ? `it exists in namespace ${there}: use ${target.name}.${there}`
+  const remote = elsewhere[0];
+  const remedy = remote
+    ? `it exists in namespace ${remote}: use ${target.name}.${remote}`
     : `kubectl get services -n ${target.namespace} lists the existing Services`;
   const isOwn = target.namespace === client.metadata.namespace;
   const where = `namespace ${target.namespace}${isOwn ? " (the pod's namespace)" : ''}`;
@@ -127,23 +127,23 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
     return finish('no answer', { about: 'rule', says: `${where} does not route Service addresses`, remedy });
   }
   const address = service.spec?.clusterIP;
-  const isMeant = ({ front }: { front: Frontend }) =>
+  const matches = ({ front }: { front: Frontend }) =>
     front.address === address && front.port === port && front.protocol === protocol;
-  const front = node.fronts.find(isMeant)?.front;
-  if (!front || node.problem) {
-    const says = `${where} has ${front ? 'an outdated' : 'no'} rule for ${address}:${port}${node.problem ? `: ${node.problem}` : ''}`;
+  const frontend = node.fronts.find(matches)?.front;
+  if (!frontend || node.problem) {
+    const says = `${where} has ${frontend ? 'an outdated' : 'no'} rule for ${address}:${port}${node.problem ? `: ${node.problem}` : ''}`;
     return finish('no answer', {
       about: 'rule',
       says,
       remedy: 'the node retries within 30 seconds; see its log for details',
     });
   }
-  if (front.ends.length === 0) return finish(...explainNoEndpoints(front, where));
-  const ends = front.ends.map((end) => endpointText(facts, end));
-  const says = `${where} routes ${address}:${port} to ${ends.length === 1 ? '' : 'one of '}${ends.join(', ')}`;
+  if (frontend.ends.length === 0) return finish(...explainNoEndpoints(frontend, where));
+  const endpointTexts = frontend.ends.map((end) => endpointText(facts, end));
+  const says = `${where} routes ${address}:${port} to ${endpointTexts.length === 1 ? '' : 'one of '}${endpointTexts.join(', ')}`;
   return prepend(
     [{ about: 'rule', says }],
-    tracePolicies(facts, front, (judged) => traceAnswers(facts, front, judged)),
+    tracePolicies(facts, frontend, (judged) => traceAnswers(facts, frontend, judged)),
   );
 }
 
@@ -177,8 +177,8 @@ function tracePolicies(
 }
 
 function traceAnswers(facts: TraceFacts, { protocol }: Frontend, { open, closedToNode }: PolicySteps): Trace {
-  const isAmong = (ends: readonly ServiceEndpoint[], one: ServiceEndpoint) =>
-    ends.some(({ address, port }) => address === one.address && port === one.port);
+  const isAmong = (endpoints: readonly ServiceEndpoint[], one: ServiceEndpoint) =>
+    endpoints.some(({ address, port }) => address === one.address && port === one.port);
   const tried = (facts.node?.tried ?? []).filter((one) => isAmong(open, one));
   const own = tried.filter((one) => one.outcome !== 'is silent' || !isAmong(closedToNode, one));
   const bad = own.filter(({ outcome }) => outcome !== 'answers');

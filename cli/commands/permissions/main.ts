@@ -62,17 +62,17 @@ export function runPermissionsCommand(options: PermissionsOptions): void {
 export function generatePermissions(options: PermissionsOptions): Members {
   const { cluster, out } = options;
   assertClusterName(cluster);
-  const folder = path.join(out, cluster);
-  const before = existsSync(folder) ? readMembers(folder) : initialMembers;
+  const directory = path.join(out, cluster);
+  const before = existsSync(directory) ? readMembers(directory) : initialMembers;
   const members = mergeMembers(before.members, membersFromFlags(options), options.remove?.split(',') ?? []);
   const after = { members, allowChaos: options.allowChaos ?? before.allowChaos };
   makePrivateDirectory(out);
-  makePrivateDirectory(folder);
+  makePrivateDirectory(directory);
   const keys = new Map<string, string>(); // Cached, because each takes 13 ms to derive.
-  for (const member of members) keys.set(`${cluster}/${memberId(member)}`, makeSecrets(folder, member));
-  writeFileAtomicSync(path.join(folder, 'members.json'), `${JSON.stringify(after, undefined, 2)}\n`, 0o600);
+  for (const member of members) keys.set(`${cluster}/${memberId(member)}`, makeSecrets(directory, member));
+  writeFileAtomicSync(path.join(directory, 'members.json'), `${JSON.stringify(after, undefined, 2)}\n`, 0o600);
   writeServerFiles(out, keys);
-  removeStaleSecrets(folder, new Set(members.map(memberId)));
+  removeStaleSecrets(directory, new Set(members.map(memberId)));
   return after;
 }
 
@@ -85,8 +85,8 @@ function membersFromFlags({ hosts, gateways, nodes, operators }: PermissionsOpti
   ];
 }
 
-function readMembers(folder: string): Members {
-  const file = path.join(folder, 'members.json');
+function readMembers(directory: string): Members {
+  const file = path.join(directory, 'members.json');
   if (!existsSync(file)) return initialMembers;
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Members;
@@ -95,19 +95,19 @@ function readMembers(folder: string): Members {
   }
 }
 
-function publicKeyOf(folder: string, member: Member): string {
-  return ensureUserKey(path.join(folder, memberId(member), 'bus.nkey')).publicKey;
+function publicKeyOf(directory: string, member: Member): string {
+  return ensureUserKey(path.join(directory, memberId(member), 'bus.nkey')).publicKey;
 }
 
-function storePassword(folder: string, member: Member): string {
-  return ensurePassword(path.join(folder, memberId(member), 'store.password'));
+function storePassword(directory: string, member: Member): string {
+  return ensurePassword(path.join(directory, memberId(member), 'store.password'));
 }
 
 /** Creates the member's missing secrets and returns its NATS public key. */
-function makeSecrets(folder: string, member: Member): string {
-  makePrivateDirectory(path.join(folder, memberId(member)));
-  if (reachesStore(member)) storePassword(folder, member);
-  return publicKeyOf(folder, member);
+function makeSecrets(directory: string, member: Member): string {
+  makePrivateDirectory(path.join(directory, memberId(member)));
+  if (reachesStore(member)) storePassword(directory, member);
+  return publicKeyOf(directory, member);
 }
 
 const reachesStore = (member: Member): member is Member & { role: 'host' | 'gateway' } =>

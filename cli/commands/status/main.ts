@@ -73,9 +73,9 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
 const isRoot = (): boolean => process.getuid?.() === 0;
 
 function stoppedFleet(wanted: string | undefined): string[] {
-  const folder = new FleetDirectory(FLEET_FILE);
-  if (!folder.exists) return [];
-  const fleet = folder.read();
+  const directory = new FleetDirectory(FLEET_FILE);
+  if (!directory.exists) return [];
+  const fleet = directory.read();
   return wanted === undefined || wanted === fleet.data ? [`${describeStopped(fleet)}.`] : [];
 }
 
@@ -99,11 +99,11 @@ const countNodesWithTimeout = (where: ConnectOptions): Promise<number | undefine
   Promise.race([countNodes(where), pause(answerDeadlineMs, undefined, { ref: false })]);
 
 function describeNoCluster(wanted: string | undefined): string {
-  const folder = wanted ?? path.resolve('.troupe');
+  const directory = wanted ?? path.resolve('.troupe');
   const where = wanted === undefined ? 'on this machine' : `in ${displayPath(wanted)}`;
-  const isStopped = existsSync(path.join(folder, 'store'));
-  const start = commandLine('up', dataFlag(folder));
-  return `No cluster is running ${where}.${isStopped ? ` The cluster in ${displayPath(folder)} is stopped; start it with: ${start}` : ''}`;
+  const isStopped = existsSync(path.join(directory, 'store'));
+  const start = commandLine('up', dataFlag(directory));
+  return `No cluster is running ${where}.${isStopped ? ` The cluster in ${displayPath(directory)} is stopped; start it with: ${start}` : ''}`;
 }
 
 async function statusOf({ folder, run, since }: RunningCluster): Promise<ClusterStatus> {

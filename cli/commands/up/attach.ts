@@ -15,35 +15,40 @@ import type { UpOptions } from './up.js';
 
 const pollIntervalMs = 500;
 
-export async function attach(run: RunFile, dataFolder: string, options: UpOptions, progress: Progress): Promise<void> {
+export async function attach(
+  run: RunFile,
+  dataDirectory: string,
+  options: UpOptions,
+  progress: Progress,
+): Promise<void> {
   const attached = options.detach || process.connected ? '.' : '; following its log. Ctrl-C leaves it running.';
   progress.say(`Troupe is already running (process ${run.pid}, ${run.runtime} runtime)${attached}`);
   const others = ignoredFlags(options, run);
   if (others.length > 0)
     progress.say(
-      `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${commandLine('down', [...dataFlag(dataFolder), '--keep-pods'])}`,
+      `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${commandLine('down', [...dataFlag(dataDirectory), '--keep-pods'])}`,
     );
   if (!isOwnBuild(run))
     progress.say(
-      `That process runs a different version of Troupe. To switch without stopping containers: kill ${run.pid}, then ${commandLine('up', dataFlag(dataFolder))}`,
+      `That process runs a different version of Troupe. To switch without stopping containers: kill ${run.pid}, then ${commandLine('up', dataFlag(dataDirectory))}`,
     );
-  const kubeconfigPath = path.join(dataFolder, 'admin.kubeconfig');
+  const kubeconfigPath = path.join(dataDirectory, 'admin.kubeconfig');
   printNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
   if (options.demo) {
     const docker =
-      run.runtime === 'docker' ? resolveDockerAddress(readPersistedMachine(dataFolder)?.docker) : undefined;
+      run.runtime === 'docker' ? resolveDockerAddress(readPersistedMachine(dataDirectory)?.docker) : undefined;
     await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   }
   if (process.connected) (await import('./detached-start.js')).reportReady();
-  if (!options.detach) await followLog(dataFolder);
+  if (!options.detach) await followLog(dataDirectory);
   process.exit(0);
 }
 
 /** Follows the log until the cluster stops or the user presses Ctrl-C. */
-function followLog(dataFolder: string): Promise<void> {
-  const log = path.join(dataFolder, 'troupe.log');
+function followLog(dataDirectory: string): Promise<void> {
+  const log = path.join(dataDirectory, 'troupe.log');
   closeSync(openSync(log, 'a'));
   let shown = readFileSync(log).length;
   return new Promise((resolve) => {
@@ -53,7 +58,7 @@ function followLog(dataFolder: string): Promise<void> {
       process.stdout.write(text.subarray(text.length < shown ? 0 : shown));
       shown = text.length;
     });
-    setInterval(() => void (runningCluster(dataFolder) ?? resolve()), pollIntervalMs);
+    setInterval(() => void (runningCluster(dataDirectory) ?? resolve()), pollIntervalMs);
     process.on('SIGINT', () => resolve());
   });
 }

@@ -20,12 +20,12 @@ interface InstallOptions {
 export async function buildDemoImage(
   docker: DockerAddress,
   tag: string,
-  folder: string,
+  directory: string,
   options: InstallOptions,
 ): Promise<void> {
   const busybox = await staticBusybox(options);
   const file = (name: string, executable = false) => ({
-    content: readFileSync(path.join(folder, name), 'utf8'),
+    content: readFileSync(path.join(directory, name), 'utf8'),
     executable,
   });
   const files = {

@@ -42,10 +42,10 @@ const clientLine = ({ kubeconfigPath }: DemoOptions, ...args: readonly string[])
 
 async function run(options: DemoOptions): Promise<void> {
   const { kubeconfigPath, docker, progress } = options;
-  const folder = exampleFile('hello');
+  const directory = exampleFile('hello');
   progress.say('');
   if (docker)
-    await progress.step(`Building the demo image ${image}`, () => buildDemoImage(docker, image, folder, options));
+    await progress.step(`Building the demo image ${image}`, () => buildDemoImage(docker, image, directory, options));
   const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' });
   const lines: string[] = [];
   const failed = await apply(
@@ -59,7 +59,7 @@ async function run(options: DemoOptions): Promise<void> {
   await progress.step('Waiting for the demo pods', () => untilReady(pods, options));
   const url = await startForwarder(
     pods,
-    docker ? undefined : simulatedResponder(readFileSync(path.join(folder, 'page.html'), 'utf8')),
+    docker ? undefined : simulatedResponder(readFileSync(path.join(directory, 'page.html'), 'utf8')),
   );
   announce(url, pods, options);
 }

@@ -7,17 +7,17 @@ import { createDataDirectory } from '../../../server/node/data-directory.js';
 import type { Progress } from '../../../server/process/progress.js';
 
 /** Prints the child's output up to that point. If the child exits instead, its exit code is passed on. */
-export async function startDetached(dataFolder: string, logName: string, progress: Progress): Promise<void> {
-  const isNew = createDataDirectory(dataFolder);
-  const log = path.join(dataFolder, logName);
+export async function startDetached(dataDirectory: string, logName: string, progress: Progress): Promise<void> {
+  const isNew = createDataDirectory(dataDirectory);
+  const log = path.join(dataDirectory, logName);
   const code = await spawnUntilReady(log);
   process.stderr.write(readFileSync(log));
   if (code !== undefined) {
     process.exitCode = code;
-    if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataFolder);
+    if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);
     return;
   }
-  const down = commandLine('down', dataFlag(dataFolder));
+  const down = commandLine('down', dataFlag(dataDirectory));
   progress.say(`\nThe cluster is running in the background and logs to ${displayPath(log)}. Stop it with \`${down}\`.`);
 }
 

@@ -8,11 +8,12 @@ import { isDataDirectory } from '../../../server/node/data-directory.js';
 const engineLog = 'dockerd.log';
 
 /** Keeps the directory if a cluster was created in it, or if another process holds its lock. */
-export async function removeUnusedDataDirectory(dataFolder: string): Promise<void> {
-  if (!existsSync(dataFolder) || isDataDirectory(dataFolder) || readdirSync(dataFolder).includes(engineLog)) return;
-  const store = path.join(dataFolder, 'store');
+export async function removeUnusedDataDirectory(dataDirectory: string): Promise<void> {
+  if (!existsSync(dataDirectory) || isDataDirectory(dataDirectory) || readdirSync(dataDirectory).includes(engineLog))
+    return;
+  const store = path.join(dataDirectory, 'store');
   const lock = existsSync(store) ? await lockDirectory(store).catch(() => undefined) : { release: () => {} };
   if (!lock) return;
-  rmSync(dataFolder, { recursive: true, force: true });
+  rmSync(dataDirectory, { recursive: true, force: true });
   lock.release();
 }

@@ -64,45 +64,55 @@ const unnamedCluster = 'troupe';
 export async function up(options: UpOptions): Promise<void> {
   const scheduler = await schedulerOf(options);
   const progress = new Progress();
-  const dataFolder = path.resolve(options.data);
-  const running = runningCluster(dataFolder);
+  const dataDirectory = path.resolve(options.data);
+  const running = runningCluster(dataDirectory);
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
-    return (await import('./attach.js')).attach(running, dataFolder, options, progress);
+    return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
   if (options.detach)
-    return (await import('./detached-start.js')).startDetached(dataFolder, running ? 'demo.log' : 'up.log', progress);
-  const isNew = createDataDirectory(dataFolder);
-  if (options.config !== undefined) holdDataDirectoryOpen(dataFolder);
+    return (await import('./detached-start.js')).startDetached(
+      dataDirectory,
+      running ? 'demo.log' : 'up.log',
+      progress,
+    );
+  const isNew = createDataDirectory(dataDirectory);
+  if (options.config !== undefined) holdDataDirectoryOpen(dataDirectory);
   try {
-    await startInForeground(options, dataFolder, scheduler, progress);
+    await startInForeground(options, dataDirectory, scheduler, progress);
   } catch (error) {
-    if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataFolder);
+    if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);
     throw error;
   }
 }
 
 async function startInForeground(
   given: UpOptions,
-  dataFolder: string,
+  dataDirectory: string,
   scheduler: SchedulerConfiguration | undefined,
   progress: Progress,
 ): Promise<void> {
-  const kept = readPersistedMachine(dataFolder);
-  const options = { ...given, authorizationMode: given.authorizationMode ?? kept?.authorizationMode };
+  const persisted = readPersistedMachine(dataDirectory);
+  const options = { ...given, authorizationMode: given.authorizationMode ?? persisted?.authorizationMode };
   const { authorizationMode, api } = options;
-  const machine = await resolveMachineOptions(options, dataFolder, progress);
-  if (machine.runtime === 'docker') assertNotRunningCopy(dataFolder);
-  const apiPorts = apiPortsOf(api?.port, kept?.apiPort);
-  const cluster = await startCluster(options, apiPorts, dataFolder, machine, scheduler, progress);
+  const machine = await resolveMachineOptions(options, dataDirectory, progress);
+  if (machine.runtime === 'docker') assertNotRunningCopy(dataDirectory);
+  const apiPorts = apiPortsOf(api?.port, persisted?.apiPort);
+  const cluster = await startCluster(options, apiPorts, dataDirectory, machine, scheduler, progress);
   const { url, kubeconfigPath } = cluster;
-  writeRunFile(dataFolder, { url, runtime: machine.runtime, flags: effectiveFlags(options, machine, url) });
-  persistMachine(dataFolder, machine, { apiHost: api?.host ?? defaultHost, apiPort: cluster.port, authorizationMode });
-  keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataFolder, name)));
-  stopOnSignals(cluster, dataFolder, machine, progress);
+  writeRunFile(dataDirectory, { url, runtime: machine.runtime, flags: effectiveFlags(options, machine, url) });
+  persistMachine(dataDirectory, machine, {
+    apiHost: api?.host ?? defaultHost,
+    apiPort: cluster.port,
+    authorizationMode,
+  });
+  keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
+  stopOnSignals(cluster, dataDirectory, machine, progress);
   announce(cluster, apiPorts, machine, progress);
   // Unlike the port, the host is not reused: a flag from an earlier start must not expose the API.
-  if (!api && kept?.apiHost !== undefined && kept.apiHost !== defaultHost)
-    progress.say(`The API listens on ${defaultHost} only. The last start used --api ${kept.apiHost}:${kept.apiPort}`);
+  if (!api && persisted?.apiHost !== undefined && persisted.apiHost !== defaultHost)
+    progress.say(
+      `The API listens on ${defaultHost} only. The last start used --api ${persisted.apiHost}:${persisted.apiPort}`,
+    );
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
@@ -112,11 +122,11 @@ async function startInForeground(
 }
 
 /** The two clusters would remove each other's containers. */
-function assertNotRunningCopy(dataFolder: string): void {
-  const twin = findRunningOriginal(dataFolder);
+function assertNotRunningCopy(dataDirectory: string): void {
+  const twin = findRunningOriginal(dataDirectory);
   if (twin === undefined) return;
   throw new Error(
-    `${displayPath(dataFolder)} is a copy of ${displayPath(twin)}, which is running, and both would manage the same containers. Stop that cluster, or inspect the copy with --runtime simulated`,
+    `${displayPath(dataDirectory)} is a copy of ${displayPath(twin)}, which is running, and both would manage the same containers. Stop that cluster, or inspect the copy with --runtime simulated`,
   );
 }
 
@@ -205,18 +215,18 @@ function announce(cluster: Cluster, [wanted]: readonly number[], machine: Machin
   printNextSteps({ ...cluster, runtime: machine.runtime }, progress);
 }
 
-function stopOnSignals(cluster: Cluster, dataFolder: string, machine: MachineOptions, progress: Progress): void {
-  const command = (name: string) => commandLine(name, dataFlag(dataFolder));
+function stopOnSignals(cluster: Cluster, dataDirectory: string, machine: MachineOptions, progress: Progress): void {
+  const command = (name: string) => commandLine(name, dataFlag(dataDirectory));
   onStopSignal(async (signal) => {
     progress.say(
-      `\n${signal}: stopping; the data is kept in ${displayPath(dataFolder)}. (Send it again to exit immediately.)`,
+      `\n${signal}: stopping; the data is kept in ${displayPath(dataDirectory)}. (Send it again to exit immediately.)`,
     );
-    const kept = machine.runtime === 'docker' ? countRunningPods(cluster) : 0;
+    const runningPods = machine.runtime === 'docker' ? countRunningPods(cluster) : 0;
     await cluster.stop();
-    removeRunFile(dataFolder);
-    if (kept > 0)
+    removeRunFile(dataDirectory);
+    if (runningPods > 0)
       progress.say(
-        `${kept} pod${kept === 1 ? "'s containers keep" : "s' containers keep"} running: \`${command('up')}\` manages them again, \`${command('down')}\` removes them.`,
+        `${runningPods} pod${runningPods === 1 ? "'s containers keep" : "s' containers keep"} running: \`${command('up')}\` manages them again, \`${command('down')}\` removes them.`,
       );
     process.exit(0);
   });

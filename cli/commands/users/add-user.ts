@@ -41,8 +41,8 @@ export async function addUser(name: string, options: AddOptions): Promise<void> 
   }
 }
 
-const describeExistingUser = ({ name, until = '' }: RegisteredUser, place: ConnectOptions): string =>
-  `user ${name} already exists, with a certificate that expires on ${until.slice(0, 10)}. To issue another certificate, run ${userCommand(['add', name, '--renew'], place)}. To revoke the existing one, run ${userCommand(['remove', name], place)}`;
+const describeExistingUser = ({ name, until = '' }: RegisteredUser, connection: ConnectOptions): string =>
+  `user ${name} already exists, with a certificate that expires on ${until.slice(0, 10)}. To issue another certificate, run ${userCommand(['add', name, '--renew'], connection)}. To revoke the existing one, run ${userCommand(['remove', name], connection)}`;
 
 async function acceptedCertificate(
   client: ClusterClient,

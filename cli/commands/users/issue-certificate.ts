@@ -39,15 +39,15 @@ export async function issueCertificate(
     usages: ['digital signature', 'client auth'],
     expirationSeconds: days * 86_400,
   };
-  const asked = await client.json<ApiObject>('POST', REQUESTS, {
+  const csr = await client.json<ApiObject>('POST', REQUESTS, {
     body: { metadata: { generateName: 'troupe-user-' }, spec },
   });
-  const place = `${REQUESTS}/${asked.metadata.name}`;
+  const csrPath = `${REQUESTS}/${csr.metadata.name}`;
   const message = 'Approved by `troupe user add`.';
   const conditions = [{ type: 'Approved', status: 'True', reason: 'TroupeUserAdd', message }];
   const approval = { body: { status: { conditions } }, contentType: 'application/merge-patch+json' };
-  await client.json('PATCH', `${place}/approval`, approval);
-  const certificatePem = await waitForCertificate(client, place);
+  await client.json('PATCH', `${csrPath}/approval`, approval);
+  const certificatePem = await waitForCertificate(client, csrPath);
   const { validFrom, validTo } = new X509Certificate(certificatePem);
   return {
     certificatePem,
@@ -57,14 +57,14 @@ export async function issueCertificate(
   };
 }
 
-async function waitForCertificate(client: ClusterClient, place: string): Promise<string> {
+async function waitForCertificate(client: ClusterClient, csrPath: string): Promise<string> {
   for (const endMs = Date.now() + SIGNED_WITHIN_MS; Date.now() < endMs; await pause(POLL_INTERVAL_MS)) {
-    const { status = {} } = await client.get<ApiObject>(place);
+    const { status = {} } = await client.get<ApiObject>(csrPath);
     if (status.certificate) return Buffer.from(status.certificate, 'base64').toString();
     const failed = status.conditions?.find(({ type }: { type: string }) => type === 'Failed');
     if (failed) throw new Error(`the cluster failed to sign the certificate: ${failed.message}`);
   }
   throw new Error(
-    `the certificate was not signed within ${SIGNED_WITHIN_MS / 1000} s: check that a host is running, and see \`kubectl describe csr ${place.slice(REQUESTS.length + 1)}\``,
+    `the certificate was not signed within ${SIGNED_WITHIN_MS / 1000} s: check that a host is running, and see \`kubectl describe csr ${csrPath.slice(REQUESTS.length + 1)}\``,
   );
 }

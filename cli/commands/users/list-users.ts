@@ -24,9 +24,9 @@ interface Listed {
   readonly until: string;
 }
 
-function linesOf(people: readonly Listed[], nowMs: number, place: ConnectOptions): string[] {
+function linesOf(people: readonly Listed[], nowMs: number, connection: ConnectOptions): string[] {
   if (people.length === 0)
-    return [`No users besides the administrator. Add one with: ${userCommand(['add', 'jane'], place)}`];
+    return [`No users besides the administrator. Add one with: ${userCommand(['add', 'jane'], connection)}`];
   const rows = people.map(({ name, groups, until }) => {
     const hasEnded = Date.parse(until) <= nowMs;
     return [name, groups.join(',') || '<none>', `${until.slice(0, 10)}${hasEnded ? ' (expired)' : ''}`];

@@ -35,9 +35,9 @@ export async function removeUser(name: string, options: ConnectOptions & { reado
   }
 }
 
-function describeUnknownUser(name: string, known: RegisteredUser | undefined, place: ConnectOptions): string {
-  const why = known ? `user ${name} was already removed` : `user ${name} not found`;
-  return `${why}; ${userCommand(['list'], place)} lists all users. To revoke a certificate that was issued another way, add --force`;
+function describeUnknownUser(name: string, known: RegisteredUser | undefined, connection: ConnectOptions): string {
+  const reason = known ? `user ${name} was already removed` : `user ${name} not found`;
+  return `${reason}; ${userCommand(['list'], connection)} lists all users. To revoke a certificate that was issued another way, add --force`;
 }
 
 const isOf = (name: string) => (subject: Subject) => subject.kind === 'User' && subject.name === name;
@@ -49,8 +49,8 @@ async function removeBindings(client: ClusterClient, name: string): Promise<stri
     const { items } = await client.get<{ items: readonly Binding[] }>(`${RBAC}/${resource}`);
     for (const binding of items.filter(({ subjects = [] }) => subjects.some(isOf(name)))) {
       const { namespace, name: title } = binding.metadata;
-      const place = `${RBAC}/${namespace ? `namespaces/${namespace}/` : ''}${resource}/${title}`;
-      const isGone = await unbind(client, place, name);
+      const bindingPath = `${RBAC}/${namespace ? `namespaces/${namespace}/` : ''}${resource}/${title}`;
+      const isGone = await unbind(client, bindingPath, name);
       const where = namespace ? ` in namespace ${namespace}` : '';
       lines.push(`${resource.slice(0, -1)} ${title}${where} ${isGone ? 'deleted' : 'kept for its other subjects'}.`);
     }
@@ -59,17 +59,17 @@ async function removeBindings(client: ClusterClient, name: string): Promise<stri
 }
 
 /** Removes the user from a binding, retrying on conflict. Returns true if the binding no longer exists. */
-async function unbind(client: ClusterClient, place: string, name: string): Promise<boolean> {
+async function unbind(client: ClusterClient, bindingPath: string, name: string): Promise<boolean> {
   for (let i = 1; ; i++) {
     try {
-      const { metadata, subjects = [] } = await client.get<Binding>(place);
+      const { metadata, subjects = [] } = await client.get<Binding>(bindingPath);
       const { uid, resourceVersion } = metadata;
       const others = subjects.filter((subject) => !isOf(name)(subject));
       if (others.length === 0)
-        await client.json('DELETE', place, { body: { preconditions: { uid, resourceVersion } } });
+        await client.json('DELETE', bindingPath, { body: { preconditions: { uid, resourceVersion } } });
       else {
         const body = { metadata: { resourceVersion }, subjects: others };
-        await client.json('PATCH', place, { body, contentType: 'application/merge-patch+json' });
+        await client.json('PATCH', bindingPath, { body, contentType: 'application/merge-patch+json' });
       }
       return others.length === 0;
     } catch (error) {

@@ -2,7 +2,7 @@
 import { commandLine } from '../../../server/process/command-line.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 
-export function userCommand(words: readonly string[], { data, kubeconfig }: ConnectOptions): string {
-  const place = kubeconfig ? ['--kubeconfig', kubeconfig] : data ? ['--data', data] : [];
-  return `\`${commandLine('user', [...words, ...place])}\``;
+export function userCommand(args: readonly string[], { data, kubeconfig }: ConnectOptions): string {
+  const connectionFlags = kubeconfig ? ['--kubeconfig', kubeconfig] : data ? ['--data', data] : [];
+  return `\`${commandLine('user', [...args, ...connectionFlags])}\``;
 }

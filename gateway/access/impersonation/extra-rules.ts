@@ -8,12 +8,12 @@ const isPath = new RegExp(`^${PATH}$`);
 
 /** Returns why a key is not a domain-prefixed path, or undefined if it is one. */
 function validateExtraKey(key: string): string | undefined {
-  const wrong = (value: string, why: string) => `extra.key: Invalid value: ${quoted(value)}: ${why}`;
+  const wrong = (value: string, reason: string) => `extra.key: Invalid value: ${quoted(value)}: ${reason}`;
   const slash = key.indexOf('/');
   const [host, path] = [key.slice(0, slash), key.slice(slash + 1)];
   if (slash <= 0 || path === '') return wrong(key, 'must be a domain-prefixed path (such as "acme.io/foo")');
-  const [why] = dns1123Subdomain(host);
-  if (why !== undefined) return wrong(host, why);
+  const [reason] = dns1123Subdomain(host);
+  if (reason !== undefined) return wrong(host, reason);
   return isPath.test(path) ? undefined : wrong(path, regexMessage('Invalid path', PATH));
 }
 
@@ -21,8 +21,8 @@ function validateExtraKey(key: string): string | undefined {
 export function validateExtra(extra: NonNullable<User['extra']>): string | undefined {
   for (const [key, values] of Object.entries(extra)) {
     if (key === '') return 'impersonating the empty string key in extra is not allowed';
-    const why = validateExtraKey(key);
-    if (why !== undefined) return `impersonating an invalid key in extra is not allowed: ${why}`;
+    const problem = validateExtraKey(key);
+    if (problem !== undefined) return `impersonating an invalid key in extra is not allowed: ${problem}`;
     if (key !== key.toLowerCase()) return `impersonating a non-lowercase key in extra is not allowed: ${quoted(key)}`;
     if (values.length === 0) return 'impersonating empty values in extra is not allowed';
     if (values.includes('')) return 'impersonating the empty string value in extra is not allowed';

@@ -23,19 +23,19 @@ const GROUP = 'authentication.k8s.io';
 const MANY = 4;
 
 /**
- * `asked` holds the request's attributes, with the original user. If no mode allows the impersonation, throws the
+ * `attributes` holds the request's attributes, with the original user. If no mode allows the impersonation, throws the
  * ForbiddenError of the first mode that applies to `wanted`.
  */
 export async function authorizeImpersonation(
   wanted: User,
-  asked: AccessAttributes,
+  attributes: AccessAttributes,
   authorizer: Pick<Authorizer, 'authorize'>,
 ): Promise<Impersonated> {
   let first: ForbiddenError | undefined;
   for (const mode of [...MODES, undefined]) {
-    if (mode && !mode.isFor(wanted, asked.user)) continue;
+    if (mode && !mode.isFor(wanted, attributes.user)) continue;
     try {
-      return await new Attempt(wanted, asked, authorizer, mode).run();
+      return await new Attempt(wanted, attributes, authorizer, mode).run();
     } catch (error) {
       if (!(error instanceof ForbiddenError)) throw error;
       first ??= error;
@@ -101,8 +101,8 @@ class Attempt {
       values.map((value) => ({ ...thing('userextras', value, key), isAttribute: true })),
     );
     if (this.mode) {
-      const why = validateExtra(extra);
-      if (why !== undefined) this.#deny(thing('userextras', ''), why);
+      const problem = validateExtra(extra);
+      if (problem !== undefined) this.#deny(thing('userextras', ''), problem);
       if (all.length >= MANY && (await this.#is(thing('userextras', '*', '*')))) return;
     }
     for (const one of all) await this.#mayBe(one);

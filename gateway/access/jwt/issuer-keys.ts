@@ -8,7 +8,7 @@ import { type IssuerKey, isSignedBy, keysIn, type WebToken } from './web-token.j
 export type GetJson = (url: string, caPem: string | undefined) => Promise<unknown>;
 
 /** Limits refetching, so that forged tokens cannot cause one request to the issuer each. */
-const ASKED_EVERY_MS = 10_000;
+const FETCH_INTERVAL_MS = 10_000;
 
 export class IssuerKeys {
   #keys: readonly IssuerKey[] = [];
@@ -31,7 +31,7 @@ export class IssuerKeys {
   /** Fetches the keys, at most once in ten seconds. Rejects if the issuer is unreachable or its response is invalid. */
   ask(): Promise<void> {
     const now = this.clock.monotonic();
-    if (this.#fetching && now - this.#fetchedMs < ASKED_EVERY_MS) return this.#fetching;
+    if (this.#fetching && now - this.#fetchedMs < FETCH_INTERVAL_MS) return this.#fetching;
     this.#fetchedMs = now;
     this.#fetching = this.#fetch();
     return this.#fetching;

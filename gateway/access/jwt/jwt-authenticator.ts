@@ -16,8 +16,8 @@ export interface JwtAuthenticatorDependencies {
 }
 
 /** How long a verified token is cached, as in Kubernetes. */
-const REMEMBERED_MS = 10_000;
-const REMEMBERED_MAX = 4_096;
+const CACHE_TTL_MS = 10_000;
+const CACHED_MAX = 4_096;
 /** Tolerance for clock skew when checking `nbf`. */
 const LEEWAY_SECONDS = 300;
 
@@ -55,9 +55,9 @@ export class JwtAuthenticator implements TokenVerifier {
     try {
       if (!(await issuer.keys.haveSigned(parsed))) return undefined;
       const user = userOf(issuer.rules, parsed, now / 1000);
-      if (this.#known.size >= REMEMBERED_MAX) this.#known.clear();
+      if (this.#known.size >= CACHED_MAX) this.#known.clear();
       const endMs = Number(parsed.claims['exp']) * 1000;
-      this.#known.set(token, { user, untilMs: Math.min(now + REMEMBERED_MS, endMs) });
+      this.#known.set(token, { user, untilMs: Math.min(now + CACHE_TTL_MS, endMs) });
       return user;
     } catch (error) {
       this.#warnings.warn({ issuer: issuer.rules.url, error: (error as Error).message }, 'rejected a token');

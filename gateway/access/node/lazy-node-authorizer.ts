@@ -18,9 +18,9 @@ export class LazyNodeAuthorizer implements Authorizer {
     this.#views = views;
   }
 
-  authorize(asked: AccessAttributes): AccessDecision | Promise<AccessDecision> {
-    if (nodeOfUser(asked.user.name, asked.user.groups) === undefined) return SILENT;
-    return this.#nodes?.authorize(asked) ?? this.#loaded().then((nodes) => nodes.authorize(asked));
+  authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision> {
+    if (nodeOfUser(attributes.user.name, attributes.user.groups) === undefined) return SILENT;
+    return this.#nodes?.authorize(attributes) ?? this.#loaded().then((nodes) => nodes.authorize(attributes));
   }
 
   rulesFor({ name, groups }: User): AccessRules {

@@ -25,22 +25,22 @@ export class NodeAuthorizer implements Pick<Authorizer, 'authorize'> {
     this.#relations = new NodeRelations(views);
   }
 
-  authorize(asked: AccessAttributes): AccessDecision | Promise<AccessDecision> {
-    const { user, group, resource, path } = asked;
+  authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision> {
+    const { user, group, resource, path } = attributes;
     const node = nodeOfUser(user.name, user.groups);
     if (!node) return denied(`unknown node for user ${JSON.stringify(user.name)}`);
     const rule = path === undefined ? NODE_RULES.get(`${group}/${resource}`) : undefined;
-    if (rule) return this.#decided(rule(asked, node), asked, node);
-    return this.#commonPermissions().allowing(asked) ? ALLOWED : denied('');
+    if (rule) return this.#decided(rule(attributes, node), attributes, node);
+    return this.#commonPermissions().allowing(attributes) ? ALLOWED : denied('');
   }
 
-  #decided(ruling: NodeRuling, asked: AccessAttributes, node: string): AccessDecision | Promise<AccessDecision> {
+  #decided(ruling: NodeRuling, attributes: AccessAttributes, node: string): AccessDecision | Promise<AccessDecision> {
     if (ruling === true) return ALLOWED;
     if (typeof ruling === 'string') return denied(ruling);
-    if (!asked.name) return denied('No Object name found');
+    if (!attributes.name) return denied('No Object name found');
     const decided = (isRelated: boolean) =>
       isRelated ? ALLOWED : denied(`no relationship found between node '${node}' and this object`);
-    const found = this.#relations.has(node, ruling.related, keyOf(asked.namespace, asked.name));
+    const found = this.#relations.has(node, ruling.related, keyOf(attributes.namespace, attributes.name));
     return found instanceof Promise ? found.then(decided) : decided(found);
   }
 

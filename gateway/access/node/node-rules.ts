@@ -8,7 +8,7 @@ import type { RelatedKind } from './node-relations.js';
 
 /** `true` allows. A string denies with that reason. `related` allows if the named object is related to the node. */
 export type NodeRuling = true | string | { readonly related: RelatedKind };
-type Rule = (asked: AccessAttributes, node: string) => NodeRuling;
+type Rule = (attributes: AccessAttributes, node: string) => NodeRuling;
 
 const LEASES = 'kube-node-lease';
 const OWN_VERBS = ['get', 'create', 'update', 'patch', 'delete'];
@@ -39,15 +39,15 @@ const reads =
   };
 
 /** Kubernetes' message mentions `get` for the status subresource, but only update and patch are allowed. */
-const claims: Rule = (asked, node) => {
-  if (asked.subresource !== 'status') return gets('PersistentVolumeClaim')(asked, node);
-  const isWrite = asked.verb === 'update' || asked.verb === 'patch';
+const claims: Rule = (attributes, node) => {
+  if (attributes.subresource !== 'status') return gets('PersistentVolumeClaim')(attributes, node);
+  const isWrite = attributes.verb === 'update' || attributes.verb === 'patch';
   return isWrite ? { related: 'PersistentVolumeClaim' } : 'can only get/update/patch this type';
 };
 
-const accounts: Rule = (asked, node) => {
-  const { verb, subresource, name } = asked;
-  if (verb === 'get' && !subresource) return reads('ServiceAccount')(asked, node);
+const accounts: Rule = (attributes, node) => {
+  const { verb, subresource, name } = attributes;
+  if (verb === 'get' && !subresource) return reads('ServiceAccount')(attributes, node);
   if (verb !== 'create' || !name) return 'can only create tokens for individual service accounts';
   return subresource === 'token'
     ? { related: 'ServiceAccount' }
@@ -89,11 +89,11 @@ const nodes: Rule = ({ verb, subresource, name }, node) => {
 
 /** The writes that admission restricts to the node's own pods. */
 const POD_WRITES = ['create ', 'delete ', 'update status', 'patch status', 'create eviction'];
-const pods: Rule = (asked, node) => {
-  const { verb, subresource = '', name, fieldSelector } = asked;
+const pods: Rule = (attributes, node) => {
+  const { verb, subresource = '', name, fieldSelector } = attributes;
   if (POD_WRITES.includes(`${verb} ${subresource}`)) return true;
   if (subresource) return '';
-  if (verb === 'get') return gets('Pod')(asked, node);
+  if (verb === 'get') return gets('Pod')(attributes, node);
   if (verb !== 'list' && verb !== 'watch') return '';
   if (selects('spec.nodeName', node, fieldSelector)) return true;
   return name ? { related: 'Pod' } : 'can only list/watch pods with spec.nodeName field selector';

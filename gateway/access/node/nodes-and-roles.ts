@@ -14,8 +14,8 @@ export class NodesAndRoles implements Authorizer {
     this.#both = new AuthorizerChain([nodes, roles]);
   }
 
-  authorize(asked: AccessAttributes): AccessDecision | Promise<AccessDecision> {
-    return this.#for(asked.user).authorize(asked);
+  authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision> {
+    return this.#for(attributes.user).authorize(attributes);
   }
 
   rulesFor(user: User, namespace: string): AccessRules | Promise<AccessRules> {

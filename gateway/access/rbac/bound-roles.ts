@@ -58,8 +58,8 @@ const CLUSTER_BINDINGS = bindingsSpec('clusterrolebindings');
 
 const userWord = (name: string) => `user ${name}`;
 const groupWord = (name: string) => `group ${name}`;
-const placed = (namespace: string | undefined, words: string | readonly string[]): string[] =>
-  [words].flat().map((word) => `${namespace ?? ''}/${word}`);
+const placed = (namespace: string | undefined, subjectKeys: string | readonly string[]): string[] =>
+  [subjectKeys].flat().map((word) => `${namespace ?? ''}/${word}`);
 
 /** Returns a subject's index key. A service account's namespace defaults to that of the binding. */
 function wordOf({ kind, name, namespace }: ISubject, bindingNamespace: string | undefined): string | undefined {
@@ -116,14 +116,15 @@ export class BoundRoles {
    * Returns the user's grants from the RoleBindings of a namespace or, without a namespace, from ClusterRoleBindings.
    */
   grantsOf(user: User, namespace: string | undefined): Grants {
-    const words = new Set([userWord(user.name), ...user.groups.map(groupWord)]);
+    const subjectKeys = new Set([userWord(user.name), ...user.groups.map(groupWord)]);
     const view = namespace === undefined ? this.clusterBindings : this.bindings;
     const found = new Set<Binding>();
-    for (const key of placed(namespace, [...words])) for (const binding of view.by(SUBJECT, key)) found.add(binding);
+    for (const key of placed(namespace, [...subjectKeys]))
+      for (const binding of view.by(SUBJECT, key)) found.add(binding);
     const grants: Grant[] = [];
     const errors: string[] = [];
     for (const binding of found) {
-      const subject = binding.subjects.find((one) => words.has(wordOf(one, namespace) ?? ''));
+      const subject = binding.subjects.find((one) => subjectKeys.has(wordOf(one, namespace) ?? ''));
       // Names in requests are arbitrary, so index keys can collide.
       if (!subject || binding.namespace !== namespace) continue;
       try {

@@ -16,7 +16,7 @@ interface Rule extends IPolicyRule {
 }
 
 /** Bounds the cache, whose keys the client controls. */
-const resourcesRememberedMax = 256;
+const cachedResourcesMax = 256;
 
 const has = (values: readonly string[] | undefined, value: string): boolean =>
   values !== undefined && (values.includes('*') || values.includes(value));
@@ -60,7 +60,7 @@ export class CompiledPermissions {
   #of(group: string, resource: string, subresource: string): ByVerb {
     const known = this.#known.get(group)?.get(resource)?.get(subresource);
     if (known) return known;
-    if (this.#knownCount++ >= resourcesRememberedMax) {
+    if (this.#knownCount++ >= cachedResourcesMax) {
       this.#known.clear();
       this.#knownCount = 1;
     }

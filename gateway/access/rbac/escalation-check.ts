@@ -51,8 +51,8 @@ export class EscalationCheck implements AdmissionPlugin {
     if (this.#may(user, 'escalate', plural, namespace, isNew ? undefined : name)) return;
     this.#denyEscalation(request, role, user, role['rules'] ?? []);
     if (!aggregates(role) && !aggregates(request.oldObject)) return;
-    const why = 'must have cluster-admin privileges to use the aggregationRule';
-    this.#denyEscalation(request, role, user, EVERYTHING, why);
+    const reason = 'must have cluster-admin privileges to use the aggregationRule';
+    this.#denyEscalation(request, role, user, EVERYTHING, reason);
   }
 
   #checkBinding(request: AdmissionRequest, binding: KubeObject, user: User): void {
@@ -62,8 +62,8 @@ export class EscalationCheck implements AdmissionPlugin {
   }
 
   #may(user: User, verb: string, resource: string, namespace: string | undefined, name: string | undefined): boolean {
-    const place = { namespace, name, subresource: undefined };
-    return this.authorizer.authorize({ user, verb, group: RBAC_GROUP, version: '*', resource, ...place }).allowed;
+    const target = { namespace, name, subresource: undefined };
+    return this.authorizer.authorize({ user, verb, group: RBAC_GROUP, version: '*', resource, ...target }).allowed;
   }
 
   #denyEscalation(
@@ -71,9 +71,9 @@ export class EscalationCheck implements AdmissionPlugin {
     { metadata: { namespace, name } }: KubeObject,
     user: User,
     rules: readonly IPolicyRule[],
-    why?: string,
+    reason?: string,
   ): void {
     const more = findEscalation(user, rules, this.authorizer.heldBy(user, namespace));
-    if (more !== undefined) throw new ForbiddenError({ group, resource: plural, name }, why ?? more);
+    if (more !== undefined) throw new ForbiddenError({ group, resource: plural, name }, reason ?? more);
   }
 }

@@ -48,10 +48,10 @@ export function findEscalation(
 }
 
 /** Resource permissions that differ only in their verb share a line. Non-resource permissions get one line each. */
-function linesOf(rights: readonly SinglePermission[]): readonly string[] {
+function linesOf(permissions: readonly SinglePermission[]): readonly string[] {
   const lines = new Set<string>();
   const verbsOf = new Map<string, string[]>();
-  for (const right of rights) {
+  for (const right of permissions) {
     const what = FIELDS.flatMap(([shown, field]) =>
       right[field] === undefined ? [] : `${shown}:${allQuoted([right[field]])}, `,
     ).join('');

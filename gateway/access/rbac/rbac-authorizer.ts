@@ -16,7 +16,7 @@ interface UserPermissions {
 }
 
 /** Bounds the cache, whose keys the client controls. */
-const namespacesRememberedMax = 256;
+const cachedNamespacesMax = 256;
 
 const MASTER: AccessDecision = Object.freeze({ allowed: true, reason: '' });
 const REFUSED: AccessDecision = Object.freeze({ allowed: false, reason: '' });
@@ -47,8 +47,8 @@ export class RbacAuthorizer implements Authorizer {
     const decision = everywhere.allowing(attributes);
     if (decision) return decision;
     if (!namespace) return denied(everywhere.errors);
-    const there = this.#permissionsIn(namespace, user, byNamespace);
-    return there.allowing(attributes) ?? denied([...everywhere.errors, ...there.errors]);
+    const inNamespace = this.#permissionsIn(namespace, user, byNamespace);
+    return inNamespace.allowing(attributes) ?? denied([...everywhere.errors, ...inNamespace.errors]);
   }
 
   rulesFor(user: User, namespace: string): AccessRules {
@@ -69,8 +69,11 @@ export class RbacAuthorizer implements Authorizer {
   heldBy(user: User, namespace: string | undefined): Pick<CompiledPermissions, 'rules' | 'errors'> {
     const { everywhere, byNamespace } = this.#permissionsOf(user);
     if (!namespace) return everywhere;
-    const there = this.#permissionsIn(namespace, user, byNamespace);
-    return { rules: [...everywhere.rules, ...there.rules], errors: [...everywhere.errors, ...there.errors] };
+    const inNamespace = this.#permissionsIn(namespace, user, byNamespace);
+    return {
+      rules: [...everywhere.rules, ...inNamespace.rules],
+      errors: [...everywhere.errors, ...inNamespace.errors],
+    };
   }
 
   #permissionsOf(user: User): UserPermissions {
@@ -78,18 +81,18 @@ export class RbacAuthorizer implements Authorizer {
     const known = this.#users.get(user);
     if (known?.version === version) return known;
     const everywhere = new CompiledPermissions(this.roles.grantsOf(user, undefined));
-    const rights = { version, everywhere, byNamespace: new Map<string, CompiledPermissions>() };
-    this.#users.set(user, rights);
-    return rights;
+    const permissions = { version, everywhere, byNamespace: new Map<string, CompiledPermissions>() };
+    this.#users.set(user, permissions);
+    return permissions;
   }
 
   #permissionsIn(namespace: string, user: User, known: Map<string, CompiledPermissions>): CompiledPermissions {
-    let rights = known.get(namespace);
-    if (rights) return rights;
-    if (known.size >= namespacesRememberedMax) known.clear();
-    rights = new CompiledPermissions(this.roles.grantsOf(user, namespace));
-    known.set(namespace, rights);
-    return rights;
+    let permissions = known.get(namespace);
+    if (permissions) return permissions;
+    if (known.size >= cachedNamespacesMax) known.clear();
+    permissions = new CompiledPermissions(this.roles.grantsOf(user, namespace));
+    known.set(namespace, permissions);
+    return permissions;
   }
 }
 

@@ -35,15 +35,15 @@ export class SignerCheck implements AdmissionPlugin {
     const signer: string = request.oldObject?.['spec']?.signerName ?? '';
     if ((await this.#may(request, verb, signer)) || (await this.#may(request, verb, `${signer.split('/', 1)[0]}/*`)))
       return;
-    const why = `user not permitted to ${verb} requests with signerName ${quoted(signer)}`;
-    throw new ForbiddenError({ group, resource: plural, name }, why);
+    const reason = `user not permitted to ${verb} requests with signerName ${quoted(signer)}`;
+    throw new ForbiddenError({ group, resource: plural, name }, reason);
   }
 
   async #may({ originator }: AdmissionRequest, verb: string, name: string): Promise<boolean> {
     const { username, uid, groups, extra } = originator;
     const user = { name: username, uid, groups, extra };
-    const place = { subresource: undefined, namespace: undefined, name };
-    return (await this.authorizer.authorize({ user, verb, group, version: '*', resource: 'signers', ...place }))
+    const target = { subresource: undefined, namespace: undefined, name };
+    return (await this.authorizer.authorize({ user, verb, group, version: '*', resource: 'signers', ...target }))
       .allowed;
   }
 }

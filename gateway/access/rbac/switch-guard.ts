@@ -24,7 +24,7 @@ export class SwitchGuard implements AdmissionPlugin {
     const { username: name, groups } = originator;
     const user = { name, groups };
     if (findEscalation(user, EVERYTHING, this.authorizer.heldBy(user, undefined)) === undefined) return;
-    const why = `user "${name}" must have cluster-admin privileges to disable the enforcement of access rules`;
-    throw new ForbiddenError({ group: '', resource: 'namespaces', name: key }, why);
+    const reason = `user "${name}" must have cluster-admin privileges to disable the enforcement of access rules`;
+    throw new ForbiddenError({ group: '', resource: 'namespaces', name: key }, reason);
   }
 }

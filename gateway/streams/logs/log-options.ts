@@ -43,16 +43,16 @@ function timeOf(text: string): string | undefined {
   return Date.parse(text) === ms ? text : new Date(ms).toISOString();
 }
 
-function atLeast(field: string, value: number | undefined, least: number, why: string): FieldError[] {
+function atLeast(field: string, value: number | undefined, least: number, reason: string): FieldError[] {
   return value === undefined || value >= least
     ? []
-    : [{ reason: 'FieldValueInvalid', field, message: `Invalid value: ${value}: ${why}` }];
+    : [{ reason: 'FieldValueInvalid', field, message: `Invalid value: ${value}: ${reason}` }];
 }
 
-const forbidden = (why: string): FieldError => ({
+const forbidden = (reason: string): FieldError => ({
   reason: 'FieldValueForbidden',
   field: '',
-  message: `Forbidden: ${why}`,
+  message: `Forbidden: ${reason}`,
 });
 
 function sinceErrors(sinceSeconds: number | undefined, sinceTime: string | undefined): FieldError[] {

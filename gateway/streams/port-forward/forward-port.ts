@@ -33,9 +33,9 @@ export async function forwardPort(client: PortClient, port: number, target: PodT
     }
   } catch (error) {
     const { message = '', details } = statusOf(error);
-    const why = details?.causes?.[0]?.message ?? message; // Omits the "Internal error occurred" prefix.
+    const reason = details?.causes?.[0]?.message ?? message; // Omits the "Internal error occurred" prefix.
     await client
-      .fail(`error forwarding port ${port} to pod ${target.pod}, uid ${target.uid}: ${why}`)
+      .fail(`error forwarding port ${port} to pod ${target.pod}, uid ${target.uid}: ${reason}`)
       .catch(() => undefined);
   } finally {
     client.finish();

@@ -24,8 +24,8 @@ import { linkThrough, requestHeaders, responseHeaders } from './proxied-headers.
 const ignore = () => {};
 
 function unreachable(error: Error): StatusError {
-  const why = error instanceof StatusError ? (error.details?.causes?.[0]?.message ?? error.message) : error.message;
-  return new StatusError(503, 'ServiceUnavailable', `error trying to reach service: ${why}`);
+  const reason = error instanceof StatusError ? (error.details?.causes?.[0]?.message ?? error.message) : error.message;
+  return new StatusError(503, 'ServiceUnavailable', `error trying to reach service: ${reason}`);
 }
 
 export class HttpProxy implements RequestProxy {

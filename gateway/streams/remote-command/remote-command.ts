@@ -27,13 +27,13 @@ export async function runRemoteCommand(
   format: OutcomeFormat,
   open: () => Promise<BusStream>,
 ): Promise<void> {
-  const tell = (outcome: Uint8Array) => client.write(streamChannel.error, outcome).catch(() => undefined);
+  const sendOutcome = (outcome: Uint8Array) => client.write(streamChannel.error, outcome).catch(() => undefined);
   try {
     const node = await open();
     const outcome = await joined(client, node);
-    if (outcome) await tell(outcomeBytes(outcome, format));
+    if (outcome) await sendOutcome(outcomeBytes(outcome, format));
   } catch (error) {
-    await tell(outcomeBytes(statusOf(error), format));
+    await sendOutcome(outcomeBytes(statusOf(error), format));
   } finally {
     client.finish();
   }

@@ -16,8 +16,8 @@ export class AnnotationValues {
     return Object.keys(this.values);
   }
 
-  reject(name: string, why: string): undefined {
-    this.problems.set(name, why);
+  reject(name: string, reason: string): undefined {
+    this.problems.set(name, reason);
   }
 
   /** Records a problem for each of `names` that is set without the annotation `needed`. */

@@ -56,14 +56,14 @@ export function ingressSettings(item: Pick<IngressItem, 'annotations' | 'foreign
     canary: canarySettings(values),
   };
   flagUnsupported(values, supported);
-  const flaws = Array.from(values.problems, ([name, why]): AnnotationProblem => {
+  const problems = Array.from(values.problems, ([name, why]): AnnotationProblem => {
     return { name: `${NGINX_PREFIX}${name}`, why, closes: scopeToClose(values, name, why) };
   });
   if (route.passesTls && restrictsAccess(access)) {
     const why = 'bypasses the access rules of this Ingress';
-    flaws.push({ name: `${NGINX_PREFIX}ssl-passthrough`, why, closes: 'ingress' });
+    problems.push({ name: `${NGINX_PREFIX}ssl-passthrough`, why, closes: 'ingress' });
   }
-  return { ...settings, flaws: [...flaws, ...foreignAnnotationProblems(item.foreignAnnotations)] };
+  return { ...settings, flaws: [...problems, ...foreignAnnotationProblems(item.foreignAnnotations)] };
 }
 
 /** The message for the API warning and for the event. */

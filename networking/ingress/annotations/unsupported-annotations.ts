@@ -43,8 +43,8 @@ const FIREWALL_NAME = /^(?:enable-modsecurity|enable-owasp-core-rules|modsecurit
 const TUNING_NAME = /^auth-(?:cache-|keepalive|tls-verify-depth$)/;
 
 /** Returns what must fail closed because this annotation is invalid or unsupported. */
-export function scopeToClose(values: AnnotationValues, name: string, why: string): 'ingress' | 'host' | undefined {
-  if (why.startsWith('has no effect') || TUNING_NAME.test(name)) return undefined;
+export function scopeToClose(values: AnnotationValues, name: string, reason: string): 'ingress' | 'host' | undefined {
+  if (reason.startsWith('has no effect') || TUNING_NAME.test(name)) return undefined;
   if (name === 'server-snippet') return deniesClients(values.text(name) ?? '') ? 'host' : undefined;
   if (name === 'configuration-snippet') return deniesClients(values.text(name) ?? '') ? 'ingress' : undefined;
   if (FIREWALL_NAME.test(name)) return OFF.test(values.text('enable-modsecurity') ?? '') ? undefined : 'ingress';

@@ -69,8 +69,8 @@ function containerStateOf(found: ContainerInspectInfo): ContainerState {
 /** Checked here because Docker's own error does not name the pod field to fix. */
 function checkMemory({ memoryBytes }: ContainerResources): void {
   if (memoryBytes === undefined || memoryBytes >= MEMORY_BYTES_MIN) return;
-  const why = `the memory limit of ${memoryBytes} bytes is below Docker's minimum of 6Mi`;
-  throw new RuntimeError('invalid', `${why}: increase resources.limits.memory`);
+  const reason = `the memory limit of ${memoryBytes} bytes is below Docker's minimum of 6Mi`;
+  throw new RuntimeError('invalid', `${reason}: increase resources.limits.memory`);
 }
 
 export class DockerContainers {

@@ -71,21 +71,22 @@ export class DockerEvents {
    */
   private async follow(): Promise<void> {
     const { signal } = this.stopped;
-    const backOff = new BackOff(RETRY_MIN_MS, RETRY_MAX_MS);
-    let wasAway = false;
+    const backoff = new BackOff(RETRY_MIN_MS, RETRY_MAX_MS);
+    let wasUnavailable = false;
     while (!signal.aborted) {
       try {
         const stream = await this.open();
-        if (wasAway) this.resync();
-        backOff.reset();
+        if (wasUnavailable) this.resync();
+        backoff.reset();
         await this.read(stream);
       } catch (error) {
         if (signal.aborted) return;
-        if (!wasAway) this.logger.warn({ reason: messageOf(error) }, 'lost the connection to Docker; reconnecting');
+        if (!wasUnavailable)
+          this.logger.warn({ reason: messageOf(error) }, 'lost the connection to Docker; reconnecting');
       }
-      wasAway = true;
+      wasUnavailable = true;
       this.engine.renegotiate();
-      await sleep(this.clock, backOff.next(), signal).catch(() => {});
+      await sleep(this.clock, backoff.next(), signal).catch(() => {});
     }
   }
 

@@ -87,17 +87,17 @@ export class DockerExec {
     // sent only once it is ended, which `stdin: false` does. The hijacked connection is still bidirectional.
     const attach = { hijack: true, stdin: false, _query: query, _body: {} };
     const socket = (await this.engine.call(() => container.attach(attach))) as unknown as Socket;
-    let cameTooLate = false;
+    let isTooLate = false;
     this.closeIfTooLate(container, socket).then(
-      (closed) => (cameTooLate = closed),
+      (closed) => (isTooLate = closed),
       () => undefined,
     );
-    let isHeard = false;
-    const onOutput = () => void (isHeard = true);
+    let isReceived = false;
+    const onOutput = () => void (isReceived = true);
     const end = await pump(socket, stream, { tty, stdin, onResize: (size) => container.resize(size), onOutput });
     const isYoung = this.clock.now() - Date.parse(found.State.StartedAt) < YOUNG_MS;
-    if (end === 'output-ended' && !isHeard && isYoung) cameTooLate ||= await this.hasSpoken(container);
-    if (cameTooLate) throw new RuntimeError('not-found', `container ${found.Name.slice(1)} has exited`);
+    if (end === 'output-ended' && !isReceived && isYoung) isTooLate ||= await this.hasSpoken(container);
+    if (isTooLate) throw new RuntimeError('not-found', `container ${found.Name.slice(1)} has exited`);
   }
 
   /** Whether the container wrote output before the client attached. kubectl falls back to the log when attach fails. */

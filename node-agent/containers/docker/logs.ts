@@ -126,20 +126,20 @@ class LogReader {
    * log.
    */
   async tail(lines: number): Promise<{ tail: LogLine[]; position: Position | undefined }> {
-    for (let asked = 2 * lines + TAIL_EXTRA_ENTRIES; ; asked *= TAIL_GROWTH) {
-      const window = await this.window(lines, asked);
+    for (let entryCount = 2 * lines + TAIL_EXTRA_ENTRIES; ; entryCount *= TAIL_GROWTH) {
+      const window = await this.window(lines, entryCount);
       if (window.enough || this.stopped.signal.aborted) return window;
     }
   }
 
-  private async window(lines: number, asked: number) {
+  private async window(lines: number, entryCount: number) {
     const joiner = new LineJoiner();
     const tail: LogLine[] = [];
     let entries = 0;
     let position: Position | undefined;
     let first: LogEntry | undefined;
     let droppedFirst = false;
-    for await (const batch of this.entries({ follow: false, tail: asked })) {
+    for await (const batch of this.entries({ follow: false, tail: entryCount })) {
       for (const entry of batch) {
         entries++;
         first ??= entry;
@@ -162,7 +162,7 @@ class LogReader {
       droppedFirst = true;
     }
     // The first line of a window may be incomplete, so it counts only if the window holds the whole log.
-    return { tail, position, enough: entries < asked || droppedFirst };
+    return { tail, position, enough: entries < entryCount || droppedFirst };
   }
 
   private async *entries({ follow, tail, since }: Query): AsyncGenerator<LogEntry[]> {

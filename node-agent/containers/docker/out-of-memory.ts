@@ -39,10 +39,10 @@ export class OutOfMemory {
   }
 
   /** Whether a process of this container was killed. Assumed if the cgroup is on another machine. */
-  async #wasOomKilled(folder: string): Promise<boolean> {
+  async #wasOomKilled(directory: string): Promise<boolean> {
     for (let poll = 0; poll < POLLS_MAX; poll++) {
-      const text = await this.#read('memory', folder, 'memory.oom_control').catch(() =>
-        this.#read('', folder, 'memory.events').catch(() => undefined),
+      const text = await this.#read('memory', directory, 'memory.oom_control').catch(() =>
+        this.#read('', directory, 'memory.events').catch(() => undefined),
       );
       if (text === undefined || valuesOf(text)('oom_kill') > 0) return true;
       await sleep(this.clock, POLL_MS);

@@ -87,11 +87,11 @@ async function spawnHelper([program = '', ...args]: readonly string[]): Promise<
 function awaitHelperConnection(helper: RootProcess): Promise<Duplex> {
   const { stdin, stdout, stderr } = helper;
   return new Promise((resolve, reject) => {
-    let said = '';
-    stderr.once('end', () => reject(new Error(said || 'the port-forward helper exited unexpectedly')));
+    let output = '';
+    stderr.once('end', () => reject(new Error(output || 'the port-forward helper exited unexpectedly')));
     stderr.setEncoding('utf8').on('data', (text: string) => {
-      said += text;
-      if (said !== 'ok') return;
+      output += text;
+      if (output !== 'ok') return;
       const both = Duplex.from({ readable: stdout, writable: stdin });
       both.once('close', () => helper.kill());
       resolve(both);
@@ -119,10 +119,10 @@ export async function dialSandbox(
   }
 }
 
-function connectError(port: number, why: unknown): RuntimeError {
+function connectError(port: number, cause: unknown): RuntimeError {
   return new RuntimeError(
     'start-failed',
-    `failed to connect to localhost:${port} inside namespace: ${(why as Error).message}`,
+    `failed to connect to localhost:${port} inside namespace: ${(cause as Error).message}`,
   );
 }
 

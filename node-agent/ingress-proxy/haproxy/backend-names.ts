@@ -31,10 +31,10 @@ export class BackendNames {
   /** Pools that exist in `before` keep their backends. */
   constructor(before?: BackendNames) {
     const isTooLarge = before && before.#count > TOO_MANY * (before.#numbers.size + SPARE_MIN);
-    const kept = before && !isTooLarge ? before : undefined;
-    this.#earlier = kept ? kept.#numbers : new Map();
-    this.#left = kept ? kept.#left : new Set();
-    this.#countBefore = kept ? kept.#count : 0;
+    const reused = before && !isTooLarge ? before : undefined;
+    this.#earlier = reused ? reused.#numbers : new Map();
+    this.#left = reused ? reused.#left : new Set();
+    this.#countBefore = reused ? reused.#count : 0;
     this.#count = this.#countBefore;
     const had = new Set([...this.#earlier.values(), ...this.#left]);
     this.#free = Array.from({ length: this.#count }, (_, i) => i).filter((one) => !had.has(one));

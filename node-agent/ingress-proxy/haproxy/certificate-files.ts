@@ -14,17 +14,17 @@ export function certificateTexts({ certificates, listeners }: RoutingTable, own:
     ),
   ]);
   for (const name of listeners.flatMap(({ serves }) => (serves.protocol === 'TLS' ? serves.names : []))) {
-    const authorities = authoritiesOf(name);
-    if (authorities === undefined) continue;
-    texts.set(clientsFile(authorities), authorities);
-    if (name.requested?.revoked) texts.set(revokedFile(authorities), name.requested.revoked);
-    for (const file of plainFilesOf(name)) texts.set(askingFile(file, authorities), texts.get(file) ?? own);
+    const caBundle = caBundleOf(name);
+    if (caBundle === undefined) continue;
+    texts.set(clientsFile(caBundle), caBundle);
+    if (name.requested?.revoked) texts.set(revokedFile(caBundle), name.requested.revoked);
+    for (const file of plainFilesOf(name)) texts.set(askingFile(file, caBundle), texts.get(file) ?? own);
   }
   return texts;
 }
 
 /** The revocation lists are part of the text, so that the same CAs with other lists get other files. */
-const authoritiesOf = ({ clients, invited, requested }: ServerName): string | undefined =>
+const caBundleOf = ({ clients, invited, requested }: ServerName): string | undefined =>
   clients ?? invited ?? (requested && `${requested.authorities}${requested.revoked ?? ''}`);
 
 /**
@@ -35,9 +35,9 @@ export const ignoresInvalidClientCertificates = ({ names }: TlsService): boolean
   names.some(({ invited, requested }) => (invited ?? requested) !== undefined) &&
   names.every(({ clients }) => clients === undefined);
 
-const revokedFile = (authorities: string): string => `${clientsFile(authorities)}.crl`;
+const revokedFile = (caBundle: string): string => `${clientsFile(caBundle)}.crl`;
 
-const clientsFile = (authorities: string): string => `${hash('sha256', authorities).slice(0, 16)}.ca.pem`;
+const clientsFile = (caBundle: string): string => `${hash('sha256', caBundle).slice(0, 16)}.ca.pem`;
 
 /**
  * One certificate may be used for a name with client authentication and for one without. HAProxy needs a file for each.
@@ -77,19 +77,19 @@ const uninvited = (name: ServerName): ServerName =>
 
 /** The client certificate options, which precede the names. */
 function askingOf(name: ServerName): readonly string[] {
-  const authorities = authoritiesOf(name);
+  const caBundle = caBundleOf(name);
   const verify = name.clients === undefined ? 'optional' : 'required';
-  if (authorities === undefined) return [];
-  const revoked = name.requested?.revoked ? ` crl-file ${revokedFile(authorities)}` : '';
-  return [`[verify ${verify} ca-file ${clientsFile(authorities)}${revoked}]`];
+  if (caBundle === undefined) return [];
+  const revoked = name.requested?.revoked ? ` crl-file ${revokedFile(caBundle)}` : '';
+  return [`[verify ${verify} ca-file ${clientsFile(caBundle)}${revoked}]`];
 }
 
 const plainFilesOf = ({ certificates = [] }: ServerName): readonly string[] =>
   certificates.length > 0 ? certificates.map(fileOf) : [OWN_CERTIFICATE];
 
 function filesOf(name: ServerName): readonly string[] {
-  const authorities = authoritiesOf(name);
-  return plainFilesOf(name).map((file) => (authorities === undefined ? file : askingFile(file, authorities)));
+  const caBundle = caBundleOf(name);
+  return plainFilesOf(name).map((file) => (caBundle === undefined ? file : askingFile(file, caBundle)));
 }
 
 const isBelow = (name: string, wildcard: string): boolean => name !== wildcard && name.endsWith(wildcard.slice(1));

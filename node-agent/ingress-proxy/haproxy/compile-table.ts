@@ -70,32 +70,40 @@ export function podListenAddressesOf(
 ): string[] {
   if (podsAddress === undefined || address !== undefined) return [];
   const own = ports?.[port] ?? port;
-  const isThere = addresses.some((one) => one === podsAddress || EVERYWHERE.includes(one));
+  const isPresent = addresses.some((one) => one === podsAddress || EVERYWHERE.includes(one));
   return [...new Set([own, port])]
-    .filter((one) => !(isThere && one === own))
+    .filter((one) => !(isPresent && one === own))
     .map((one) => socketAddressText(podsAddress, one));
 }
 
 /** `names` assigns backends to pools. Derive it from that of the last table to avoid a reload. */
-export function compileTable(table: RoutingTable, place: ProxyNodeContext, names = new BackendNames()): ProxyFiles {
-  const { settings = {}, ownCertificate } = place;
-  const portOf = (port: number) => place.ports?.[port] ?? port;
-  const book = new BackendRegistry(table.pools, portOf, names, place);
+export function compileTable(
+  table: RoutingTable,
+  nodeContext: ProxyNodeContext,
+  names = new BackendNames(),
+): ProxyFiles {
+  const { settings = {}, ownCertificate } = nodeContext;
+  const portOf = (port: number) => nodeContext.ports?.[port] ?? port;
+  const registry = new BackendRegistry(table.pools, portOf, names, nodeContext);
   const guards = pathGuards(table.listeners);
   const lists = new Map<string, ReadonlyMap<string, readonly string[]>>();
   const maps = new Map<string, ReadonlyMap<string, string>>();
   const indented = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
   const frontends = table.listeners.flatMap((listener) => {
     const { id, serves } = listener;
-    const places = [...listenAddressesOf(listener, place), ...podListenAddressesOf(listener, place)].filter(
-      (one) => !place.taken?.has(one),
-    );
+    const addresses = [
+      ...listenAddressesOf(listener, nodeContext),
+      ...podListenAddressesOf(listener, nodeContext),
+    ].filter((one) => !nodeContext.taken?.has(one));
     const hasSubrequests = takesSubrequests(listener);
-    if (places.length === 0 && !hasSubrequests) return [];
+    if (addresses.length === 0 && !hasSubrequests) return [];
     const accepting = indented(proxyProtocolLines(settings));
-    if (serves.protocol === 'TCP') return passedTcp(id, serves.targets, places, book).toSpliced(1, 0, ...accepting);
+    if (serves.protocol === 'TCP')
+      return passedTcp(id, serves.targets, addresses, registry).toSpliced(1, 0, ...accepting);
     const bytes =
-      serves.protocol === 'TLS' && goesByName(serves) ? bytesOf(id, serves, places, place, book) : undefined;
+      serves.protocol === 'TLS' && goesByName(serves)
+        ? bytesOf(id, serves, addresses, nodeContext, registry)
+        : undefined;
     const outer = bytes?.lines.toSpliced(1, 0, ...accepting) ?? [];
     for (const [file, map] of bytes?.maps ?? []) maps.set(file, map);
     for (const [file, list] of bytes?.lists ?? []) lists.set(file, list);
@@ -103,11 +111,13 @@ export function compileTable(table: RoutingTable, place: ProxyNodeContext, names
     if (serves.protocol === 'TLS') lists.set(`${id}.list`, certificateList(withRequests(serves)));
     const scopes = serves.protocol === 'TLS' ? scopeRules(id, serves) : undefined;
     const isHostUsed = (scopes?.lines.length ?? 0) > 0;
-    const rules = requestRules(id, serves.hosts, isHostUsed, (rule, host) => wayOf(book, rule, host, guards, portOf));
+    const rules = requestRules(id, serves.hosts, isHostUsed, (rule, host) =>
+      wayOf(registry, rule, host, guards, portOf),
+    );
     for (const [file, map] of [...rules.maps, ...(scopes?.maps ?? [])]) maps.set(file, map);
     const { hosts, protocol } = serves;
     const frontend = { isTls: protocol === 'TLS', port: portOf(listener.port), hosts, settings, hasSubrequests };
-    const sockets = bytes ? [`${innerSocketAddress(id, ownCertificate)} accept-proxy`] : places;
+    const sockets = bytes ? [`${innerSocketAddress(id, ownCertificate)} accept-proxy`] : addresses;
     const subrequests = `bind ${innerSocketAddress(SUBREQUEST_SOCKET, ownCertificate)} accept-proxy name ${SUBREQUEST_SOCKET}`;
     return [
       ...outer,
@@ -127,19 +137,19 @@ export function compileTable(table: RoutingTable, place: ProxyNodeContext, names
       ]),
     ];
   });
-  const used = ['paths.lua', 'headers.lua', ...[...book.shared.scripts].sort()] as const;
+  const used = ['paths.lua', 'headers.lua', ...[...registry.shared.scripts].sort()] as const;
   const scripts = new Map([...used.map((file) => [file, sources[file]] as const), ...guards.scripts]);
-  const global = globalLines(place, {
-    missing: book.answer({ status: 404, reason: 'no-route' }),
+  const global = globalLines(nodeContext, {
+    missing: registry.answer({ status: 404, reason: 'no-route' }),
     asksClients: table.listeners.some(({ serves }) => asksClients(serves)),
     headerBytes: Object.values(table.pools).reduce((most, pool) => Math.max(most, pool.headerBytesMax ?? 0), 0),
     scripts: [...scripts.keys()],
   });
   return {
-    lines: [...global, ...book.shared.sectionLines, ...frontends],
-    backends: book.all(),
-    maps: new Map([...maps, ...book.shared.maps]),
-    certificates: new Map([...certificateTexts(table, ownCertificate), ...book.authorities]),
+    lines: [...global, ...registry.shared.sectionLines, ...frontends],
+    backends: registry.all(),
+    maps: new Map([...maps, ...registry.shared.maps]),
+    certificates: new Map([...certificateTexts(table, ownCertificate), ...registry.authorities]),
     scripts,
     lists,
   };
@@ -159,14 +169,14 @@ const withRequests = (serves: TlsService): TlsService => ({
 function bytesOf(
   id: string,
   serves: TlsService,
-  places: readonly string[],
+  addresses: readonly string[],
   { ownCertificate }: ProxyNodeContext,
-  book: BackendRegistry,
+  registry: BackendRegistry,
 ): Pick<ProxyFiles, 'lines' | 'maps' | 'lists'> {
-  const passed = passedTls(id, serves, places, ownCertificate, book);
+  const passed = passedTls(id, serves, addresses, ownCertificate, registry);
   const names = terminatedNames(serves);
   if (names.length === 0) return { ...passed, lists: new Map() };
-  const ended = terminatedTls(id, names, ownCertificate, book);
+  const ended = terminatedTls(id, names, ownCertificate, registry);
   return {
     lines: [...passed.lines, ...ended.lines],
     maps: new Map([...passed.maps, ...ended.maps]),
@@ -175,7 +185,7 @@ function bytesOf(
 }
 
 function wayOf(
-  book: BackendRegistry,
+  registry: BackendRegistry,
   rule: ProxyRule | undefined,
   host: VirtualHost,
   guards: PathGuards,
@@ -183,13 +193,17 @@ function wayOf(
 ): RuleRoute | undefined {
   const { name, otherwise } = host;
   if (!rule)
-    return otherwise && book.wayOf({ id: `otherwise.${name}`, path: { kind: 'prefix', value: '/' } }, otherwise);
+    return otherwise && registry.wayOf({ id: `otherwise.${name}`, path: { kind: 'prefix', value: '/' } }, otherwise);
   const { toHttps, hasHsts, source } = rule;
   const flags: RuleFlag[] = [];
   if (source.startsWith('Ingress/')) flags.push('ingress');
   if (hasHsts) flags.push('hsts');
   if (guards.hosts.has(host)) flags.push('mixedGuards');
-  return { ...book.wayOf(rule, rule.action), flags, toHttps: toHttps && `${toHttps.status}-${portOf(toHttps.port)}` };
+  return {
+    ...registry.wayOf(rule, rule.action),
+    flags,
+    toHttps: toHttps && `${toHttps.status}-${portOf(toHttps.port)}`,
+  };
 }
 
 function tlsOptions(listener: string, serves: HttpService | TlsService): string {

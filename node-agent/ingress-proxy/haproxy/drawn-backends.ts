@@ -40,12 +40,12 @@ function firstDigits(from: number, to: number): string[] {
 /**
  * For TCP connections, which are fewer than requests. The last matching rule wins, so the largest bound comes first.
  */
-export const drawLines = (isMeant: string, split: Split): string[] => [
-  `tcp-request content set-var(txn.dice) ${DICE} if ${isMeant}`,
+export const drawLines = (matches: string, split: Split): string[] => [
+  `tcp-request content set-var(txn.dice) ${DICE} if ${matches}`,
   ...split
     .toReversed()
     .map(
       ({ backend, upTo }) =>
-        `tcp-request content set-var(txn.backend) str(${backend}) if ${isMeant} { var(txn.dice) -m int lt ${upTo} }`,
+        `tcp-request content set-var(txn.backend) str(${backend}) if ${matches} { var(txn.dice) -m int lt ${upTo} }`,
     ),
 ];

@@ -39,7 +39,8 @@ export function withUpdatedEndpoints(
   return { table, place, files: { ...files, backends: new Map(backends) } };
 }
 
-const textOf = (place: ProxyNodeContext): string => JSON.stringify({ ...place, taken: [...(place.taken ?? [])] });
+const textOf = (nodeContext: ProxyNodeContext): string =>
+  JSON.stringify({ ...nodeContext, taken: [...(nodeContext.taken ?? [])] });
 
 const differsOnlyInEndpoints = (one: BackendPool, next: BackendPool): boolean =>
   JSON.stringify({ ...one, ends: [] }) === JSON.stringify({ ...next, ends: [] });

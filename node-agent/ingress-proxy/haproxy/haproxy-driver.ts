@@ -28,17 +28,17 @@ export class HaproxyDriver {
   /** What HAProxy is serving; undefined if that is unknown. */
   #served: (CompiledTable & Pick<Served, 'refused'>) | undefined;
 
-  constructor(parts: HaproxyUpdaterDependencies) {
-    this.#proxy = new HaproxyUpdater(parts);
+  constructor(deps: HaproxyUpdaterDependencies) {
+    this.#proxy = new HaproxyUpdater(deps);
     this.#names = BackendNames.in(this.#proxy.config ?? '');
   }
 
   /** Rejects with ProxyRefusedError, in which case the previous configuration keeps running. */
-  async serve(table: RoutingTable, place: ProxyNodeContext): Promise<Served> {
+  async serve(table: RoutingTable, nodeContext: ProxyNodeContext): Promise<Served> {
     const served = this.#served;
     this.#served = undefined;
-    const moved = served && withUpdatedEndpoints(served, table, place);
-    if (!served || !moved) return this.#serveAnew(table, place);
+    const moved = served && withUpdatedEndpoints(served, table, nodeContext);
+    if (!served || !moved) return this.#serveAnew(table, nodeContext);
     const { refused } = served;
     const applied = await this.#proxy.apply(moved.files);
     this.#served = { ...moved, refused };

@@ -50,9 +50,9 @@ export class HaproxyUpdater {
   async apply(files: ProxyFiles): Promise<Applied> {
     const texts = textsOf(files);
     const mark = this.#marks.of(texts);
-    const isThere = await this.isRunning();
-    if (!isThere) this.#running = undefined;
-    if (isThere && this.#folder.applied === mark) {
+    const isPresent = await this.isRunning();
+    if (!isPresent) this.#running = undefined;
+    if (isPresent && this.#folder.applied === mark) {
       this.#running = files;
       return 'unchanged';
     }
@@ -66,16 +66,16 @@ export class HaproxyUpdater {
     this.#folder.writeNext(described, false);
     this.#running = undefined;
     this.#folder.takeNext();
-    const isTold = change !== undefined && (await this.#tell(change));
-    if (!isThere) await this.#haproxy.start(name);
-    else if (!isTold) {
+    const isReported = change !== undefined && (await this.#tell(change));
+    if (!isPresent) await this.#haproxy.start(name);
+    else if (!isReported) {
       if (change) await this.#haproxy.check(this.parts.folder); // A check reports the cause; a reload only fails.
       await this.#haproxy.reload(name);
     }
     this.#folder.applied = mark;
     this.#running = files;
-    if (!isThere) return 'started';
-    return isTold ? 'told' : 'reloaded';
+    if (!isPresent) return 'started';
+    return isReported ? 'told' : 'reloaded';
   }
 
   async isRunning(): Promise<boolean> {
@@ -86,7 +86,7 @@ export class HaproxyUpdater {
   async places(): Promise<ReadonlySet<string>> {
     if (!(await this.isRunning())) return new Set();
     const config = this.#running?.lines.join('\n') ?? this.config ?? '';
-    return new Set(Array.from(config.matchAll(/^ {2}bind (\S+)/gm), ([, place]) => place!));
+    return new Set(Array.from(config.matchAll(/^ {2}bind (\S+)/gm), ([, address]) => address!));
   }
 
   /** The configuration last written by this agent or an earlier one. */

@@ -51,9 +51,9 @@ export class Haproxy {
   }
 
   /** Rejects with ProxyRefusedError if the configuration in the directory is invalid. */
-  check(folder: string): Promise<void> {
+  check(directory: string): Promise<void> {
     return new Promise((resolve, reject) => {
-      execFile(this.program, ['-c', '-C', folder, '-f', CONFIG_FILE], (error, _, stderr) => {
+      execFile(this.program, ['-c', '-C', directory, '-f', CONFIG_FILE], (error, _, stderr) => {
         if (error) reject(new ProxyRefusedError(stderr.trim() || error.message));
         else resolve();
       });
@@ -86,8 +86,8 @@ export class Haproxy {
   async reload(name: string): Promise<void> {
     const failures = await this.#failures();
     await this.#sockets.ask('master.sock', 'reload');
-    let looks = 0;
-    const hasFailed = async () => ++looks % 10 === 0 && (await this.#failures()) > failures;
+    let polls = 0;
+    const hasFailed = async () => ++polls % 10 === 0 && (await this.#failures()) > failures;
     if (!(await this.#serves(name, hasFailed))) throw new ProxyRefusedError('the new HAProxy worker did not start');
   }
 

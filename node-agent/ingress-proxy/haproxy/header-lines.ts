@@ -46,8 +46,8 @@ function isOrigin(origin: string, labels: CorsPolicy['labels']): string {
 /** Preflight requests carry no credentials, so the proxy answers them all, and none reaches an endpoint. */
 export function preflightLines({ methods, headers, maxAgeSeconds }: CorsPolicy): string[] {
   // Browsers accept no `*` for requests with credentials, so the response repeats what was requested.
-  const allowed = (names: readonly string[], asked: string) =>
-    names.includes('*') ? `%[req.fhdr(access-control-request-${asked})]` : literalFormat(names.join(', '));
+  const allowed = (names: readonly string[], requestedName: string) =>
+    names.includes('*') ? `%[req.fhdr(access-control-request-${requestedName})]` : literalFormat(names.join(', '));
   const response = [
     `hdr Access-Control-Allow-Methods ${allowed(methods, 'method')}`,
     ...(headers.length > 0 ? [`hdr Access-Control-Allow-Headers ${allowed(headers, 'headers')}`] : []),

@@ -17,10 +17,10 @@ export function serversOf(id: string, pool: BackendPool): Map<string, ProxyServe
   const suffix = protocol === 'h2c' || protocol === 'https' ? `-${protocol}` : '';
   return new Map(
     ends.map(({ address, port, isLeaving }): [string, ProxyServer] => {
-      const place = `${address}:${port}`;
-      const cookie = affinity ? ` cookie ${Buffer.from(place).toString('base64url')}` : '';
+      const socketAddress = `${address}:${port}`;
+      const cookie = affinity ? ` cookie ${Buffer.from(socketAddress).toString('base64url')}` : '';
       const server = { place: socketAddressText(address, port), options: `${options}${cookie}`.trim() };
-      return [`${place}${suffix}`, { ...server, weight: isLeaving ? 0 : 1 }];
+      return [`${socketAddress}${suffix}`, { ...server, weight: isLeaving ? 0 : 1 }];
     }),
   );
 }

@@ -9,8 +9,15 @@ import { PIPE_FILE } from '../requests/request-pipe.js';
 
 /** Holds the fingerprint of the files that the running HAProxy has applied. */
 const APPLIED_FILE = 'applied';
-const NEXT_FOLDER = 'next';
-const ownFiles: readonly string[] = [APPLIED_FILE, NEXT_FOLDER, PIPE_FILE, 'haproxy.log', 'master.sock', 'worker.sock'];
+const NEXT_DIRECTORY = 'next';
+const ownFiles: readonly string[] = [
+  APPLIED_FILE,
+  NEXT_DIRECTORY,
+  PIPE_FILE,
+  'haproxy.log',
+  'master.sock',
+  'worker.sock',
+];
 
 export class ProxyDirectory {
   /** The contents that this agent wrote to the active files. */
@@ -22,7 +29,7 @@ export class ProxyDirectory {
   }
 
   get next(): string {
-    return path.join(this.path, NEXT_FOLDER);
+    return path.join(this.path, NEXT_DIRECTORY);
   }
 
   /** Stages the files that differ from the active ones, or all files (`isWhole`) so that they can be checked. */
@@ -31,8 +38,8 @@ export class ProxyDirectory {
     mkdirSync(this.next, { mode: 0o700 });
     const present = new Set(readdirSync(this.path));
     for (const [file, text] of texts) {
-      const isThere = this.#texts.get(file) === text && present.has(file);
-      if (!isThere) writeFileSync(path.join(this.next, file), text, { mode: 0o600 });
+      const isPresent = this.#texts.get(file) === text && present.has(file);
+      if (!isPresent) writeFileSync(path.join(this.next, file), text, { mode: 0o600 });
       else if (isWhole) linkSync(path.join(this.path, file), path.join(this.next, file));
     }
     this.#nextTexts = texts;

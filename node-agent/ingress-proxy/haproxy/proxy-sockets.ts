@@ -10,8 +10,8 @@ export type ProxySocket = 'master.sock' | 'worker.sock';
 export class ProxySockets {
   readonly #folder: number;
 
-  constructor(folder: string) {
-    this.#folder = openSync(folder, constants.O_RDONLY | constants.O_DIRECTORY);
+  constructor(directory: string) {
+    this.#folder = openSync(directory, constants.O_RDONLY | constants.O_DIRECTORY);
   }
 
   /** Rejects if HAProxy does not respond. */

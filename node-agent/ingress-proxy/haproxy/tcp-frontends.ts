@@ -41,12 +41,12 @@ export const terminatedNames = ({ names }: TlsService): readonly ServerName[] =>
 export function passedTls(
   listener: string,
   serves: TlsService,
-  places: readonly string[],
+  addresses: readonly string[],
   ownCertificate: string,
-  book: BackendRegistry,
+  registry: BackendRegistry,
 ): TcpFrontend {
-  const ways = new DrawnWays(book);
-  const inner = (name: string) => book.inner(name, innerSocketAddress(name, ownCertificate));
+  const ways = new DrawnWays(registry);
+  const inner = (name: string) => registry.inner(name, innerSocketAddress(name, ownCertificate));
   const wayOf = (name: ServerName) => {
     if (name.mode === 'passthrough') return ways.nameOf(name.targets ?? []);
     return inner(isEnded(name) ? terminatedId(listener) : listener);
@@ -56,7 +56,7 @@ export function passedTls(
   return {
     lines: [
       `frontend ${listener}.passed from tcp`,
-      ...places.map((place) => `  bind ${place}`),
+      ...addresses.map((address) => `  bind ${address}`),
       `  tcp-request inspect-delay ${HELLO}`,
       ...found.lines,
       ...ways.lines(isHello),
@@ -75,10 +75,10 @@ export function terminatedTls(
   listener: string,
   names: readonly ServerName[],
   ownCertificate: string,
-  book: BackendRegistry,
+  registry: BackendRegistry,
 ): TcpFrontend {
   const id = terminatedId(listener);
-  const ways = new DrawnWays(book);
+  const ways = new DrawnWays(registry);
   const isReady = '{ always_true }';
   const found = waysByName(id, names, ({ targets = [] }) => ways.nameOf(targets), 'ssl_fc_sni', isReady);
   return {
@@ -110,14 +110,14 @@ function waysByName(
     map.set(name.name.replace('*', ''), wayOf(name));
   }
   const isOpen = `if ${isReady} !{ var(txn.backend) -m found }`;
-  const look = (converters: string, name: string) =>
+  const lookup = (converters: string, name: string) =>
     `  tcp-request content set-var(txn.backend) ${sni},lower${converters}(${file(name)}) ${isOpen}`;
   const any = names.find(({ name, mode }) => name === '' && mode !== 'http');
   return {
     lines: [
-      look(',map_str', 'exact'),
-      look(",regsub('^[^.]+',''),map_str", 'one'),
-      look(',map_end', 'any'),
+      lookup(',map_str', 'exact'),
+      lookup(",regsub('^[^.]+',''),map_str", 'one'),
+      lookup(',map_end', 'any'),
       ...(any ? [`  tcp-request content set-var(txn.backend) str(${wayOf(any)}) ${isOpen}`] : []),
     ],
     maps: new Map([
@@ -131,14 +131,14 @@ function waysByName(
 export function passedTcp(
   listener: string,
   targets: readonly WeightedTarget[],
-  places: readonly string[],
-  book: BackendRegistry,
+  addresses: readonly string[],
+  registry: BackendRegistry,
 ): string[] {
-  const ways = new DrawnWays(book);
+  const ways = new DrawnWays(registry);
   const way = ways.nameOf(targets);
   return [
     `frontend ${listener} from tcp`,
-    ...places.map((place) => `  bind ${place}`),
+    ...addresses.map((address) => `  bind ${address}`),
     `  tcp-request content set-var(txn.backend) str(${way})`,
     ...ways.lines('{ always_true }'),
     '  use_backend %[var(txn.backend)]',

@@ -18,12 +18,12 @@ export class RequestLog {
   readonly #pipe: RequestPipe;
   #writer: ReturnType<LogDestination['open']> | undefined;
 
-  /** `folder` is HAProxy's directory. */
+  /** `directory` is HAProxy's directory. */
   constructor(
-    folder: string,
+    directory: string,
     private readonly place: LogDestination,
   ) {
-    this.#pipe = new RequestPipe(folder, (lines) => void this.#take(lines));
+    this.#pipe = new RequestPipe(directory, (lines) => void this.#take(lines));
   }
 
   /** Reads the log for as long as HAProxy runs. Idempotent. */

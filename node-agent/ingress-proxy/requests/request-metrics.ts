@@ -10,11 +10,11 @@ const PREFIX = 'nginx_ingress_controller';
 /** For requests that matched no rule. */
 const NONE: Labels = { namespace: '', ingress: '', service: '', host: '_', path: '' };
 
-/** `certificateEnds` holds the expiry of each host's certificate, in Unix seconds. */
+/** `certificateExpiries` holds the expiry of each host's certificate, in Unix seconds. */
 export function requestMetrics(
   table: RoutingTable,
   counts: RequestCounts,
-  certificateEnds: ReadonlyMap<string, number>,
+  certificateExpiries: ReadonlyMap<string, number>,
 ): string {
   const rules = labelsByRule(table);
   counts.keepOnly((rule) => rules.has(rule));
@@ -25,7 +25,7 @@ export function requestMetrics(
     answers.set(labels, (answers.get(labels) ?? 0) + value);
   }
   const points = Array.from(answers, ([labels, value]): Point => ({ labels, value }));
-  const ends = Array.from(certificateEnds, ([host, value]): Point => ({ labels: labelText({ host }), value }));
+  const expiries = Array.from(certificateExpiries, ([host, value]): Point => ({ labels: labelText({ host }), value }));
   return [
     metricsText([
       {
@@ -38,7 +38,7 @@ export function requestMetrics(
         name: `${PREFIX}_ssl_expire_time_seconds`,
         help: "The expiry time of a host's certificate, in Unix seconds.",
         type: 'gauge',
-        points: ends,
+        points: expiries,
       },
     ]),
     timesText(timesByLabels(counts, rules)),

@@ -14,8 +14,8 @@ export const PIPE_NUMBER = 3;
 const LINE_MAX = 8_192;
 
 /** Opens the pipe for reading too. Otherwise HAProxy's writes would fail while no agent is running. */
-export async function openForWriter(folder: string): Promise<number> {
-  const file = path.join(folder, PIPE_FILE);
+export async function openForWriter(directory: string): Promise<number> {
+  const file = path.join(directory, PIPE_FILE);
   if (!existsSync(file)) await runExecutable('mkfifo', ['-m', '600', file]);
   return openSync(file, constants.O_RDWR | constants.O_NONBLOCK);
 }

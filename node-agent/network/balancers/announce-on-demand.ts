@@ -2,19 +2,19 @@
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { AnnouncerDependencies } from './announced-addresses.js';
 
-export function announceOnDemand(parts: AnnouncerDependencies): void {
-  const services = parts.feeds.hear(serviceFeed);
+export function announceOnDemand(deps: AnnouncerDependencies): void {
+  const services = deps.feeds.hear(serviceFeed);
   let isAsked = false;
-  const look = () => {
+  const check = () => {
     if (isAsked || ![...services.items.values()].some(({ announcer }) => announcer !== undefined)) return;
     isAsked = true;
     leave();
     import('./announced-addresses.js')
-      .then(({ AnnouncedAddresses }) => new AnnouncedAddresses(parts))
+      .then(({ AnnouncedAddresses }) => new AnnouncedAddresses(deps))
       .catch((error: Error) =>
-        parts.logger.warn({ error: error.message }, 'failed to announce load balancer addresses'),
+        deps.logger.warn({ error: error.message }, 'failed to announce load balancer addresses'),
       );
   };
-  const leave = services.onChange(look);
-  look();
+  const leave = services.onChange(check);
+  check();
 }

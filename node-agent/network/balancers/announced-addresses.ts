@@ -78,16 +78,16 @@ export class AnnouncedAddresses {
    */
   #wanted(): ReadonlySet<string> {
     const now = this.parts.clock.monotonic();
-    const asked = new Map<string, boolean>();
+    const requested = new Map<string, boolean>();
     for (const { announcer = '', balancerIPs = [], gatewayIP } of this.#services.items.values()) {
       const [node, isAfter] = announcer.split(' ');
       if (node === this.parts.place.node)
-        for (const ip of gatewayIP ? [gatewayIP] : balancerIPs) asked.set(ip, isAfter !== undefined);
+        for (const ip of gatewayIP ? [gatewayIP] : balancerIPs) requested.set(ip, isAfter !== undefined);
     }
-    for (const address of this.#askedMs.keys()) if (!asked.has(address)) this.#askedMs.delete(address);
-    for (const address of asked.keys()) if (!this.#askedMs.has(address)) this.#askedMs.set(address, now);
+    for (const address of this.#askedMs.keys()) if (!requested.has(address)) this.#askedMs.delete(address);
+    for (const address of requested.keys()) if (!this.#askedMs.has(address)) this.#askedMs.set(address, now);
     const isOver = (address: string) => now - this.#askedMs.get(address)! >= ANNOUNCED_MS;
-    return new Set([...asked].flatMap(([ip, waits]) => (waits && !deviceWith(ip) && !isOver(ip) ? [] : [ip])));
+    return new Set([...requested].flatMap(([ip, waits]) => (waits && !deviceWith(ip) && !isOver(ip) ? [] : [ip])));
   }
 
   async #hold(address: string): Promise<void> {

@@ -13,7 +13,7 @@ import { endStaleFlows } from '../services/stale-flows.js';
 import { addressesOf, hostIpOf, portTableText } from './port-table.js';
 
 /** The rules are reloaded periodically, because a firewall reload may remove them. */
-const AGAIN_MS = 30_000;
+const RETRY_MS = 30_000;
 
 export class NftHostPorts implements HostPorts {
   readonly #open = new Map<string, OpenPorts>();
@@ -68,12 +68,12 @@ export class NftHostPorts implements HostPorts {
     const open = [...this.#open.values()];
     this.#isLoaded = true;
     this.#again?.cancel();
-    if (open.length > 0) this.#again = this.clock.after(AGAIN_MS, () => this.#loadAgain());
-    const anew = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
-    await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${anew}${portTableText(this.table, open)}\n` : anew);
+    if (open.length > 0) this.#again = this.clock.after(RETRY_MS, () => this.#loadAgain());
+    const again = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
+    await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${again}${portTableText(this.table, open)}\n` : again);
     if (open.length === 0) return;
-    await letLocalhostReach(open);
-    await endStaleFlows(open.flatMap(frontsOfUdp)).catch((error: Error) =>
+    await allowLocalhostAccess(open);
+    await endStaleFlows(open.flatMap(udpFrontends)).catch((error: Error) =>
       this.logger.warn({ error: error.message }, 'clients of UDP may go on asking a pod that had the hostPort before'),
     );
   }
@@ -90,14 +90,14 @@ const machineAddresses = (): readonly string[] =>
 /**
  * Enables route_localnet on the pods' interfaces. Errors are ignored: an interface disappears when its pod terminates.
  */
-async function letLocalhostReach(open: readonly OpenPorts[]): Promise<void> {
+async function allowLocalhostAccess(open: readonly OpenPorts[]): Promise<void> {
   const pods = new Set(open.map(({ addresses }) => `${addresses[0]}/32`));
   for (const { device, range } of await machineRoutes())
     if (pods.has(ipRangeText(range)))
       await writeFile(`/proc/sys/net/ipv4/conf/${device}/route_localnet`, '1').catch(() => undefined);
 }
 
-const frontsOfUdp = ({ addresses: [pod = ''], ports }: OpenPorts) =>
+const udpFrontends = ({ addresses: [pod = ''], ports }: OpenPorts) =>
   ports
     .filter(({ protocol }) => protocol === 'UDP')
     .flatMap((port) =>

@@ -20,13 +20,13 @@ interface Lease {
 
 const GONE = 'perl has ended, which holds addresses';
 /** EADDRNOTAVAIL: the address is not assigned. */
-const NOT_THERE = '99';
+const NOT_FOUND = '99';
 /**
  * An address is announced on this many initial renewals, since an announcement may be lost, and periodically after
  * that.
  */
-const TELL_TIMES = 3;
-const TELL_AGAIN_MS = 10_000;
+const ANNOUNCEMENTS = 3;
+const REANNOUNCE_MS = 10_000;
 
 export class LeasedAddresses {
   readonly #perl: ChildProcessByStdio<Writable, Readable, null>;
@@ -61,14 +61,14 @@ export class LeasedAddresses {
     const nowMs = clock.monotonic();
     const known = this.#leases.get(address);
     const lease = known && known.endMs > nowMs ? known : undefined;
-    const tells = !lease || lease.timesTold < TELL_TIMES || nowMs - lease.toldMs >= TELL_AGAIN_MS;
-    const answer = await this.#ask(tells ? 'tell' : 'hold', shared, kernelMs + endMs - nowMs);
+    const shouldAnnounce = !lease || lease.timesTold < ANNOUNCEMENTS || nowMs - lease.toldMs >= REANNOUNCE_MS;
+    const answer = await this.#ask(shouldAnnounce ? 'tell' : 'hold', shared, kernelMs + endMs - nowMs);
     if (answer === 'late') return false;
     if (answer.startsWith('untold')) logger.warn({ address, answer }, 'the network was not told where it is');
     else if (answer !== '0') throw new Error(`the kernel refuses ${address}: ${answer}`);
     if (!lease) logger.info({ address }, 'this machine has the address now');
-    const told = tells ? { timesTold: (lease?.timesTold ?? 0) + 1, toldMs: nowMs } : lease;
-    this.#leases.set(address, { ...told, endMs });
+    const announcement = shouldAnnounce ? { timesTold: (lease?.timesTold ?? 0) + 1, toldMs: nowMs } : lease;
+    this.#leases.set(address, { ...announcement, endMs });
     return true;
   }
 
@@ -76,7 +76,7 @@ export class LeasedAddresses {
   async giveBack(shared: VirtualIp): Promise<void> {
     this.#leases.delete(shared.address);
     const answer = await this.#ask('drop', shared, 0);
-    if (answer !== '0' && answer !== NOT_THERE) throw new Error(`the kernel keeps ${shared.address}: ${answer}`);
+    if (answer !== '0' && answer !== NOT_FOUND) throw new Error(`the kernel keeps ${shared.address}: ${answer}`);
   }
 
   /** Addresses that are still held expire on their own. */

@@ -35,8 +35,8 @@ export class ApiTunnel {
     });
     server.unref();
     this.#server = server;
-    const place = server.address();
-    return typeof place === 'object' && place ? place.port : 0;
+    const address = server.address();
+    return typeof address === 'object' && address ? address.port : 0;
   }
 
   /** Attaches a gateway's stream to a waiting connection. Resolves when the connection closes. */

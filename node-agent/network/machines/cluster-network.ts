@@ -30,7 +30,7 @@ import { Wireguard } from './wireguard.js';
 const TUNNEL_BYTES = 50;
 const USUAL_MTU_BYTES = 1_500;
 /** The delay before a failed update is retried. */
-const AGAIN_MS = 30_000;
+const RETRY_MS = 30_000;
 
 /**
  * This machine's pod ranges and the IPv6 Service range. `pods6` and `services6` are both set or both undefined. Every
@@ -118,7 +118,7 @@ export class ClusterNetwork {
     this.#followed = { feeds, node, placeOf };
     [this.#ranges, this.#services] = [feeds.hear(podRangesFeed), feeds.hear(serviceRangeFeed)];
     await this.#followServices();
-    for (const heard of [this.#ranges, this.#services]) heard.onChange(() => this.#look());
+    for (const subscription of [this.#ranges, this.#services]) subscription.onChange(() => this.#look());
   }
 
   /** Leaves the machine's network configuration in place. */
@@ -198,7 +198,7 @@ export class ClusterNetwork {
 
   #fail(error: Error): void {
     this.#again?.cancel();
-    if (!this.#isStopped) this.#again = this.options.clock.after(AGAIN_MS, () => this.#look());
+    if (!this.#isStopped) this.#again = this.options.clock.after(RETRY_MS, () => this.#look());
     if (error.message === this.#failure) return;
     this.#failure = error.message;
     if (error instanceof NoNetworkError) this.options.say(`Pods have no network of the cluster: ${error.message}.`);

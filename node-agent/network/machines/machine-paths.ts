@@ -156,13 +156,13 @@ export class MachinePaths {
     for (const { peer, choice } of this.#peers) if (reached.has(peer.key ?? '')) choice.hear('wireguard');
   }
 
-  async #listen(way: Way, address: string): Promise<void> {
-    if (this.#questions.has(way)) return;
+  async #listen(transport: Way, address: string): Promise<void> {
+    if (this.#questions.has(transport)) return;
     const isPeer = (from: string) => this.#known.has(from);
-    const onAnswer = (from: string, isDeaf: boolean) => this.#known.get(from)?.choice.hear(way, isDeaf);
-    const isDeaf = (from: string) => this.#known.get(from)?.choice.isDeaf(way) ?? false;
+    const onAnswer = (from: string, isDeaf: boolean) => this.#known.get(from)?.choice.hear(transport, isDeaf);
+    const isDeaf = (from: string) => this.#known.get(from)?.choice.isDeaf(transport) ?? false;
     const { mtuBytes } = this.options;
-    this.#questions.set(way, await WayQuestions.open({ address, mtuBytes, isPeer, onAnswer, isDeaf }));
+    this.#questions.set(transport, await WayQuestions.open({ address, mtuBytes, isPeer, onAnswer, isDeaf }));
   }
 
   #nextRound(afterMs: number): void {

@@ -37,13 +37,13 @@ export async function removeRange(clusterId: string, text: string): Promise<void
   const [{ flag, bits, tables }, mark] = [families[range.family], markOf(clusterId)];
   await removeForwardRules(ipRangeText(range), tables);
   await removeRoutes(flag, metricOf(mark));
-  const ends = [
+  const links = [
     [gatewayOf(range), 'lo'],
     [linkEnd(range), 'lo'],
     [tunnelEnd(range), tunnelDevice(mark)],
     [tunnelEnd(range), wireguardDevice(mark)],
   ] as const;
-  for (const [address, device] of ends)
+  for (const [address, device] of links)
     await runExecutable('ip', [flag, 'addr', 'del', `${address}/${bits}`, 'dev', device]).catch(ignored);
 }
 

@@ -36,9 +36,9 @@ export class Tunnel {
     const found = await runExecutable('ip', ['-d', 'link', 'show', 'dev', device]).catch(() => '');
     if (found.includes(`${number} ${local} `) && found.includes(`mtu ${mtuBytes} `)) return;
     if (found !== '') await runExecutable('ip', ['link', 'del', device]);
-    const place = `mtu ${mtuBytes} address ${macOf(range)}`;
+    const linkArgs = `mtu ${mtuBytes} address ${macOf(range)}`;
     const lines = [
-      `link add name ${device} ${place} type vxlan ${number} ${local} dstport ${VXLAN_PORT} nolearning`,
+      `link add name ${device} ${linkArgs} type vxlan ${number} ${local} dstport ${VXLAN_PORT} nolearning`,
       `link set ${device} up`,
     ];
     await runExecutable('ip', ['-batch', '-'], `${lines.join('\n')}\n`);

@@ -41,7 +41,9 @@ export class WayChoice {
     this.#way = this.#all[start]!;
     if (isByHub) this.#silentWay = HOPELESS_ROUNDS;
     // The cheaper paths were unresponsive when this path was chosen.
-    this.#all.slice(0, start + 1).forEach((way, i) => void this.#silent.set(way, i < start ? SILENT_ROUNDS : 0));
+    this.#all
+      .slice(0, start + 1)
+      .forEach((transport, i) => void this.#silent.set(transport, i < start ? SILENT_ROUNDS : 0));
   }
 
   get ways(): Ways {
@@ -59,28 +61,28 @@ export class WayChoice {
   }
 
   /** Records a reply. `isDeaf` means that the peer receives no replies from this machine. */
-  hear(way: Way, isDeaf = false): void {
-    this.#deaf.delete(way);
-    if (!isDeaf) this.#heard.add(way);
+  hear(transport: Way, isDeaf = false): void {
+    this.#deaf.delete(transport);
+    if (!isDeaf) this.#heard.add(transport);
   }
 
   /** Whether this machine receives no replies on the path. Sent to the peer in each reply. */
-  isDeaf(way: Way): boolean {
-    return (this.#deaf.get(way) ?? 0) > SILENT_ROUNDS;
+  isDeaf(transport: Way): boolean {
+    return (this.#deaf.get(transport) ?? 0) > SILENT_ROUNDS;
   }
 
   /** Call after each round of probes. Returns whether `ways` changed. */
   endRound(): boolean {
-    const heard = new Set(this.#heard);
+    const responsive = new Set(this.#heard);
     this.#heard.clear();
     if (!this.isAsked) return false;
     const before = this.#text;
-    for (const [way, rounds] of this.#silent) {
-      this.#silent.set(way, heard.has(way) ? 0 : rounds + 1);
-      this.#deaf.set(way, (this.#deaf.get(way) ?? 0) + 1);
+    for (const [transport, rounds] of this.#silent) {
+      this.#silent.set(transport, responsive.has(transport) ? 0 : rounds + 1);
+      this.#deaf.set(transport, (this.#deaf.get(transport) ?? 0) + 1);
     }
-    this.#choose(heard);
-    this.#isAnswered = heard.has(this.#way);
+    this.#choose(responsive);
+    this.#isAnswered = responsive.has(this.#way);
     this.#silentWay = this.#isAnswered ? 0 : this.#silentWay + 1;
     return before !== this.#text;
   }
@@ -89,14 +91,14 @@ export class WayChoice {
    * Picks the cheapest responsive path once all cheaper ones have been silent for several rounds. If all configured
    * paths are silent, configures the next one.
    */
-  #choose(heard: ReadonlySet<Way>): void {
-    for (const way of this.#all) {
-      const rounds = this.#silent.get(way);
-      if (rounds === undefined) return void this.#silent.set(way, 0);
-      if (heard.has(way)) {
-        this.#way = way;
+  #choose(responsive: ReadonlySet<Way>): void {
+    for (const transport of this.#all) {
+      const rounds = this.#silent.get(transport);
+      if (rounds === undefined) return void this.#silent.set(transport, 0);
+      if (responsive.has(transport)) {
+        this.#way = transport;
         // Stop using WireGuard, which would otherwise keep sending keepalives.
-        if (way !== 'wireguard') this.#silent.delete('wireguard');
+        if (transport !== 'wireguard') this.#silent.delete('wireguard');
         return;
       }
       if (rounds < SILENT_ROUNDS) return;

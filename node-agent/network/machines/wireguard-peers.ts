@@ -33,8 +33,8 @@ export class LivingPeers {
     const rows = rowsIn(dump);
     for (const { key, bytes } of rows)
       if (this.#heard.get(key)?.bytes !== bytes) this.#heard.set(key, { bytes, atS: nowS });
-    const isHeard = (key: string) => nowS - this.#heard.get(key)!.atS < SILENT_S;
-    return new Set(rows.flatMap(({ key, metS }) => (isAlive(metS, nowS) && isHeard(key) ? [key] : [])));
+    const isReceived = (key: string) => nowS - this.#heard.get(key)!.atS < SILENT_S;
+    return new Set(rows.flatMap(({ key, metS }) => (isAlive(metS, nowS) && isReceived(key) ? [key] : [])));
   }
 }
 
@@ -46,10 +46,10 @@ export function peerChanges(dump: string, wanted: SealedPeers, nowS: number): st
     ...gone.flatMap((key) => ['peer', key, 'remove']),
     ...[...wanted].flatMap(([key, { machine, ranges }]) => {
       const row = rows.get(key);
-      const told = row && isSame(row.ranges, ranges) ? [] : ['allowed-ips', ranges.join(',')];
+      const allowedIpsArgs = row && isSame(row.ranges, ranges) ? [] : ['allowed-ips', ranges.join(',')];
       // Keep the endpoint of a connected peer: WireGuard learned it from the peer's packets.
-      const place = isAlive(row?.metS, nowS) ? [] : ['endpoint', `${machine}:${WIREGUARD_PORT}`];
-      const changes = [...told, ...place];
+      const endpointArgs = isAlive(row?.metS, nowS) ? [] : ['endpoint', `${machine}:${WIREGUARD_PORT}`];
+      const changes = [...allowedIpsArgs, ...endpointArgs];
       return changes.length > 0 ? ['peer', key, 'persistent-keepalive', String(KEEPALIVE_S), ...changes] : [];
     }),
   ];

@@ -60,7 +60,7 @@ export class LoadedPolicies {
    */
   #memberCommands(items: Items, keys: Iterable<string>, sets: SetChanges): string[] {
     const [gone, added] = [new Map<string, string>(), new Map<string, string>()];
-    const look = (key: string, isOfSet: (set: string) => boolean) => {
+    const check = (key: string, isOfSet: (set: string) => boolean) => {
       const member = memberOf(key);
       if (!member || !isOfSet(member.set) || items.has(key) === this.#members.has(key)) return;
       (items.has(key) ? added : gone).set(`${member.set} ${member.text}`, '');
@@ -69,8 +69,8 @@ export class LoadedPolicies {
     };
     if (sets.gone.size > 0)
       for (const key of this.#members) if (sets.gone.has(memberOf(key)!.set)) this.#members.delete(key);
-    for (const key of keys) look(key, (set) => this.#rules.sets.has(set));
-    if (sets.added.size > 0) for (const key of items.keys()) look(key, (set) => sets.added.has(set));
+    for (const key of keys) check(key, (set) => this.#rules.sets.has(set));
+    if (sets.added.size > 0) for (const key of items.keys()) check(key, (set) => sets.added.has(set));
     return changeCommands(this.table, gone, added);
   }
 }

@@ -68,7 +68,7 @@ export class PolicyFollower {
   /** The control plane has answered that it has no policy feed, so it enforces no policies. */
   setFeedUnsupported(): void {
     this.#source.isFeedUnsupported = true;
-    for (const look of this.#waiting) look();
+    for (const check of this.#waiting) check();
   }
 
   /** Records a pod's addresses. Idempotent. */
@@ -94,18 +94,18 @@ export class PolicyFollower {
   async untilGuarded(uid: string): Promise<void> {
     if (this.#isGuarded(uid)) return;
     await new Promise<void>((resolve, reject) => {
-      const look = () => {
+      const check = () => {
         if (!this.#isGuarded(uid)) return;
         timer.cancel();
-        this.#waiting.delete(look);
+        this.#waiting.delete(check);
         resolve();
       };
       const timer = this.parts.clock.after(GUARD_MS, () => {
-        this.#waiting.delete(look);
-        const why = this.#state === 'failed' ? this.#failure : NOT_RECEIVED;
-        reject(new Error(`its network policies are not in force: ${why}`));
+        this.#waiting.delete(check);
+        const reason = this.#state === 'failed' ? this.#failure : NOT_RECEIVED;
+        reject(new Error(`its network policies are not in force: ${reason}`));
       });
-      this.#waiting.add(look);
+      this.#waiting.add(check);
     });
   }
 
@@ -151,7 +151,7 @@ export class PolicyFollower {
       logger.warn({ error: this.#failure }, 'network policies are not in force');
     }
     this.#arriving = NO_KEYS;
-    for (const look of this.#waiting) look();
+    for (const check of this.#waiting) check();
     await saving;
     if (this.#state === 'without' || this.#state === 'inherited' || this.#phase === 'stopped') return;
     this.#next = clock.after(this.#state === 'failed' ? RETRY_MS : CHECK_MS, () => this.#wake([]));

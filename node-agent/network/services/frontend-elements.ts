@@ -19,11 +19,11 @@ export const frontendKey = ({ address, protocol, port }: Pick<Frontend, 'address
  * `numberOf` returns an endpoint's id for session affinity. The id is stable while the endpoint exists and is never
  * reused.
  */
-export function elementsOf(front: Frontend, driver: ServiceDriver, numberOf: (end: string) => number): Elements {
-  const { ends, endsFromInside = [], affinitySeconds = 0, whenEmpty, sources = [] } = front;
-  const [key, digit] = [frontendKey(front), digitOf(front.address)];
+export function elementsOf(frontend: Frontend, driver: ServiceDriver, numberOf: (end: string) => number): Elements {
+  const { ends, endsFromInside = [], affinitySeconds = 0, whenEmpty, sources = [] } = frontend;
+  const [key, digit] = [frontendKey(frontend), digitOf(frontend.address)];
   const elements = new Map<string, string>();
-  for (const [map, chain] of chainsOf(front, driver)) elements.set(`${map} ${key}`, `goto ${chain}`);
+  for (const [map, chain] of chainsOf(frontend, driver)) elements.set(`${map} ${key}`, `goto ${chain}`);
   if (ends.length === 0) elements.set(`empty${digit} ${key}`, whenEmpty === 'drop' ? 'drop' : 'goto refuse');
   if (driver === 'ipvs') elements.set(`served${digit} ${key}`, '');
   for (const [slot, end] of driver === 'ipvs' ? [] : ends.map(endText).entries()) {

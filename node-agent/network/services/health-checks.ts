@@ -43,9 +43,11 @@ export class HealthChecks {
 
   /** Counts distinct addresses of one family, so that a pod with several ports or families counts once. */
   #countOf(slices: readonly EndpointSliceItem[]): number {
-    const ends = slices.flatMap((slice) => (slice.family === slices[0]?.family ? slice.ends : []));
+    const endpoints = slices.flatMap((slice) => (slice.family === slices[0]?.family ? slice.ends : []));
     return new Set(
-      ends.filter(({ ready, node }) => ready && node === this.parts.place.node).map(({ addresses }) => addresses[0]),
+      endpoints
+        .filter(({ ready, node }) => ready && node === this.parts.place.node)
+        .map(({ addresses }) => addresses[0]),
     ).size;
   }
 

@@ -11,18 +11,18 @@ import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 
 /** Endpoint → its id for session affinity. */
-type EndNumbers = ReadonlyMap<string, number>;
+type EndpointNumbers = ReadonlyMap<string, number>;
 
 const NOTHING: Elements = new Map();
-const NONE: EndNumbers = new Map();
+const NONE: EndpointNumbers = new Map();
 /** The number of frontends rendered per batch. Rendering all at once would double the memory use. */
-const FRONTS_AT_ONCE = 250;
+const FRONTENDS_AT_ONCE = 250;
 
 export class LoadedFrontends {
   /** The frontends, with their endpoints in slot order. */
   readonly #fronts = new Map<string, Frontend>();
   /** Only for frontends with session affinity. */
-  readonly #numbers = new Map<string, EndNumbers>();
+  readonly #numbers = new Map<string, EndpointNumbers>();
   readonly #chains = new Set<PickChain>();
   #lastNumber = 0;
 
@@ -32,15 +32,15 @@ export class LoadedFrontends {
   ) {}
 
   /** Returns the commands that add or update a frontend. */
-  put(front: Frontend): string[] {
-    const key = frontendKey(front);
+  put(frontend: Frontend): string[] {
+    const key = frontendKey(frontend);
     const before = this.#elementsOf(key);
-    const placed = this.#place(key, front);
+    const placed = this.#place(key, frontend);
     return [...this.#newChains(placed), ...changeCommands(this.table, before, this.#elementsOf(key))];
   }
 
-  drop(front: Frontend): string[] {
-    const key = frontendKey(front);
+  drop(frontend: Frontend): string[] {
+    const key = frontendKey(frontend);
     const before = this.#elementsOf(key);
     this.#fronts.delete(key);
     this.#numbers.delete(key);
@@ -48,38 +48,38 @@ export class LoadedFrontends {
   }
 
   /** Replaces all frontends. Produces no commands; call `all` for those. */
-  replace(fronts: readonly Frontend[]): void {
+  replace(frontends: readonly Frontend[]): void {
     this.#fronts.clear();
     this.#numbers.clear();
-    for (const front of fronts) this.#place(frontendKey(front), front);
+    for (const frontend of frontends) this.#place(frontendKey(frontend), frontend);
   }
 
   /** Yields the commands that fill an empty table. */
   *all(): Generator<string> {
     this.#chains.clear();
-    for (const front of this.#fronts.values()) yield* this.#newChains(front);
+    for (const frontend of this.#fronts.values()) yield* this.#newChains(frontend);
     const keys = [...this.#fronts.keys()];
-    for (let first = 0; first < keys.length; first += FRONTS_AT_ONCE) {
-      const some = keys.slice(first, first + FRONTS_AT_ONCE);
+    for (let first = 0; first < keys.length; first += FRONTENDS_AT_ONCE) {
+      const some = keys.slice(first, first + FRONTENDS_AT_ONCE);
       yield* changeCommands(this.table, NOTHING, new Map(some.flatMap((key) => [...this.#elementsOf(key)])));
     }
   }
 
-  #place(key: string, front: Frontend): Frontend {
+  #place(key: string, frontend: Frontend): Frontend {
     const before = this.#fronts.get(key);
-    const ends = before ? inSlotsOf(before.ends, front.ends) : front.ends;
-    const placed = ends === front.ends ? front : { ...front, ends };
+    const ends = before ? inSlotsOf(before.ends, frontend.ends) : frontend.ends;
+    const placed = ends === frontend.ends ? frontend : { ...frontend, ends };
     this.#fronts.set(key, placed);
     const numbers = this.#numbers.get(key);
-    if (!front.affinitySeconds) this.#numbers.delete(key);
+    if (!frontend.affinitySeconds) this.#numbers.delete(key);
     else
       this.#numbers.set(key, new Map(ends.map(endText).map((end) => [end, numbers?.get(end) ?? ++this.#lastNumber])));
     return placed;
   }
 
   #elementsOf(key: string): Elements {
-    const [front, numbers] = [this.#fronts.get(key), this.#numbers.get(key) ?? NONE];
-    return front ? elementsOf(front, this.#driverOf(front), (end) => numbers.get(end)!) : NOTHING;
+    const [frontend, numbers] = [this.#fronts.get(key), this.#numbers.get(key) ?? NONE];
+    return frontend ? elementsOf(frontend, this.#driverOf(frontend), (end) => numbers.get(end)!) : NOTHING;
   }
 
   /** IPVS handles only IPv4. */
@@ -87,8 +87,10 @@ export class LoadedFrontends {
     return digitOf(address) === 6 ? 'nftables' : this.driver;
   }
 
-  #newChains(front: Frontend): string[] {
-    const chains = [...chainsOf(front, this.#driverOf(front)).values()].filter((chain) => !this.#chains.has(chain));
+  #newChains(frontend: Frontend): string[] {
+    const chains = [...chainsOf(frontend, this.#driverOf(frontend)).values()].filter(
+      (chain) => !this.#chains.has(chain),
+    );
     return chains.flatMap((chain) => {
       this.#chains.add(chain);
       const rules = rulesOf(chain).map((rule) => `add rule inet ${this.table} ${chain} ${rule}`);

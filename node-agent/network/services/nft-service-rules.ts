@@ -30,14 +30,14 @@ export class NftServiceRules implements ServiceRules {
     this.#loaded = new LoadedFrontends(place.table, place.driver);
   }
 
-  async load(fronts: readonly Frontend[]): Promise<void> {
-    this.#loaded.replace(this.#known(fronts));
+  async load(frontends: readonly Frontend[]): Promise<void> {
+    this.#loaded.replace(this.#known(frontends));
     await this.#reload();
   }
 
-  change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
-    const dropped = gone.flatMap((front) => this.#loaded.drop(front));
-    const commands = [...dropped, ...this.#known(fronts).flatMap((front) => this.#loaded.put(front))];
+  change(frontends: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
+    const dropped = gone.flatMap((frontend) => this.#loaded.drop(frontend));
+    const commands = [...dropped, ...this.#known(frontends).flatMap((frontend) => this.#loaded.put(frontend))];
     return commands.length > 0 ? this.#run(commands) : Promise.resolve();
   }
 
@@ -81,8 +81,8 @@ export class NftServiceRules implements ServiceRules {
   }
 
   /** Drops IPv6 frontends if pods have no IPv6. */
-  #known(fronts: readonly Frontend[]): readonly Frontend[] {
-    return this.place.six ? fronts : fronts.filter(({ address }) => digitOf(address) === 4);
+  #known(frontends: readonly Frontend[]): readonly Frontend[] {
+    return this.place.six ? frontends : frontends.filter(({ address }) => digitOf(address) === 4);
   }
 
   #fill(name: 'bridged' | 'elsewhere', all: ReadonlySet<string>): Promise<void> {

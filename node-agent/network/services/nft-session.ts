@@ -97,10 +97,10 @@ export class NftSession {
     return this.#output.slice(0, WORDS_MAX).split('\ntable inet')[0]!.trim();
   }
 
-  #fail(why: string): void {
+  #fail(reason: string): void {
     this.#process?.kill();
     this.#process = undefined;
-    this.#settle(new Error(`${why}: ${this.#words}`));
+    this.#settle(new Error(`${reason}: ${this.#words}`));
   }
 
   #settle(error: Error | undefined): void {

@@ -20,10 +20,10 @@ export function rulesOf(chain: PickChain): readonly string[] {
   if (kind === 'stick4') return stickRules(count, seconds);
   const map = `${kind.startsWith('inner') ? 'inner_ends' : 'ends'}${family.digit}`;
   const number = kind === 'stick6' ? `jhash ip6 saddr mod ${count} seed ${SEED}` : `numgen random mod ${count}`;
-  return [`ct mark set ${number}`, leadBy(family, map)];
+  return [`ct mark set ${number}`, routeBy(family, map)];
 }
 
-const leadBy = (family: RuleFamily, map: string) => `dnat ${family.ip} to ${frontendOf(family)} . ct mark map @${map}`;
+const routeBy = (family: RuleFamily, map: string) => `dnat ${family.ip} to ${frontendOf(family)} . ct mark map @${map}`;
 
 /**
  * Implements session affinity by mapping each client to its endpoint's id, which is never reused. `update` keeps an
@@ -31,16 +31,16 @@ const leadBy = (family: RuleFamily, map: string) => `dnat ${family.ip} to ${fron
  * 32-bit words, so IPv6 clients are hashed by source address instead, and some move when the endpoints change.
  */
 function stickRules(count: string, seconds: string): readonly string[] {
-  const [family, front] = [ruleFamilies[4], frontendOf(ruleFamilies[4])];
-  const client = `ip saddr . ${front}`;
+  const [family, frontend] = [ruleFamilies[4], frontendOf(ruleFamilies[4])];
+  const client = `ip saddr . ${frontend}`;
   return [
     `ct mark set ${client} map @clients4`,
     `ct mark != 0 update @clients4 { ${client} timeout ${seconds}s : ct mark }`,
-    `ct mark != 0 ${leadBy(family, 'known4')}`,
+    `ct mark != 0 ${routeBy(family, 'known4')}`,
     `delete @clients4 { ${client} : ct mark }`,
     `ct mark set numgen random mod ${count}`,
-    `ct mark set ${front} . ct mark map @slots4`,
+    `ct mark set ${frontend} . ct mark map @slots4`,
     `update @clients4 { ${client} timeout ${seconds}s : ct mark }`,
-    leadBy(family, 'known4'),
+    routeBy(family, 'known4'),
   ];
 }

@@ -31,7 +31,7 @@ export interface RuleTableConfig extends PodNetworkConfig {
 }
 
 /** The conntrack mark of connections that IPVS handles. Endpoint ids, which are also stored as marks, stay below it. */
-const LED = '0x40000000';
+const ROUTED = '0x40000000';
 /** The packet mark for local delivery. IPVS sees only packets that are routed to the machine itself. */
 export const LOCAL_MARK = '0x02000000';
 
@@ -59,12 +59,12 @@ const vacant = ({ ip, digit }: Family, interfaces: string): string =>
  * Renders the whole table except the frontends' elements. An IPv4 Service address that is assigned to the machine, such
  * as that of DNS, is delivered locally.
  */
-export function tableText(place: RuleTableConfig): string {
-  const { table, six, driver, interfaces } = place;
-  const families: Family[] = [{ ...place, ...ruleFamilies[4] }, ...(six ? [{ ...six, ...ruleFamilies[6] }] : [])];
+export function tableText(config: RuleTableConfig): string {
+  const { table, six, driver, interfaces } = config;
+  const families: Family[] = [{ ...config, ...ruleFamilies[4] }, ...(six ? [{ ...six, ...ruleFamilies[6] }] : [])];
   const isIpvs = driver === 'ipvs';
   const each = (lines: (family: Family) => readonly string[]) => families.flatMap(lines).join('\n    ');
-  const ofLed = (rule: string) => [`ct status dnat ${rule}`, ...(isIpvs ? [`ct mark ${LED} ${rule}`] : [])];
+  const ofRouted = (rule: string) => [`ct status dnat ${rule}`, ...(isIpvs ? [`ct mark ${ROUTED} ${rule}`] : [])];
   return `table inet ${table} {
   set asked { type mark; }
   ${families.map(setsText).join('\n  ')}
@@ -111,9 +111,9 @@ export function tableText(place: RuleTableConfig): string {
     ${each(({ ip, digit, gateway }) => {
       const isElsewhere = `${ip} daddr != @pods${digit} ${ip} daddr != @bridged${digit}`;
       return [
-        ...ofLed(`${ip} saddr . ${ip} daddr @itself${digit} snat ${ip} to ${gateway}`),
+        ...ofRouted(`${ip} saddr . ${ip} daddr @itself${digit} snat ${ip} to ${gateway}`),
         `${ip} daddr @elsewhere${digit} ${ip} saddr @pods${digit} return`,
-        ...ofLed(`${isElsewhere} ${ip} saddr != @elsewhere${digit} oifname != "lo" masquerade`),
+        ...ofRouted(`${isElsewhere} ${ip} saddr != @elsewhere${digit} oifname != "lo" masquerade`),
         `${ip} saddr @pods${digit} ${isElsewhere} oifname != "lo" masquerade`,
       ];
     })}
@@ -125,7 +125,7 @@ export function tableText(place: RuleTableConfig): string {
   chain unserved {
     ip daddr @services4 fib daddr type local return
     ${each((family) => [`${frontendOf(family)} vmap @empty${family.digit}`])}
-    ct mark ${LED} return
+    ct mark ${ROUTED} return
     ${each(({ ip, digit }) => [`${ip} daddr @services${digit} goto refuse`])}
     ${interfaces ? ['ct status dnat return', each((family) => [vacant(family, interfaces)])].join('\n    ') : ''}
   }
@@ -149,7 +149,7 @@ export function tableText(place: RuleTableConfig): string {
 }
 
 function setsText({ digit, type, pods, podAddresses, services }: Family): string {
-  const [front, end] = [`${type} . inet_proto . inet_service`, `${type} . inet_service`];
+  const [frontend, end] = [`${type} . inet_proto . inet_service`, `${type} . inet_service`];
   const itself = podAddresses.map((address) => `${address} . ${address}`).join(', ');
   return [
     `set pods${digit} { type ${type}; flags interval; elements = { ${pods} }; }`,
@@ -157,13 +157,13 @@ function setsText({ digit, type, pods, podAddresses, services }: Family): string
     `set elsewhere${digit} { type ${type}; flags interval; }`,
     `set services${digit} { type ${type}; flags interval; elements = { ${services} }; }`,
     `set itself${digit} { type ${type} . ${type}; elements = { ${itself} }; }`,
-    `map fronts${digit} { type ${front} : verdict; }`,
-    `map ends${digit} { type ${front} . mark : ${end}; }`,
-    `map inner${digit} { type ${front} : verdict; }`,
-    `map inner_ends${digit} { type ${front} . mark : ${end}; }`,
-    `map empty${digit} { type ${front} : verdict; }`,
-    `set ranged${digit} { type ${front}; }`,
-    `set allowed${digit} { type ${front} . ${type}; flags interval; }`,
+    `map fronts${digit} { type ${frontend} : verdict; }`,
+    `map ends${digit} { type ${frontend} . mark : ${end}; }`,
+    `map inner${digit} { type ${frontend} : verdict; }`,
+    `map inner_ends${digit} { type ${frontend} . mark : ${end}; }`,
+    `map empty${digit} { type ${frontend} : verdict; }`,
+    `set ranged${digit} { type ${frontend}; }`,
+    `set allowed${digit} { type ${frontend} . ${type}; flags interval; }`,
     ...(digit === 4 ? mapsOfIpv4 : []),
   ].join('\n  ');
 }
@@ -182,7 +182,7 @@ const ownNameChain = (interfaces: string): string => `
     iifname "${interfaces}*" ip6 saddr != fe80::/10 fib saddr . iif oif missing drop
   }`;
 
-const FRONT = frontendOf(ruleFamilies[4]);
+const FRONTEND = frontendOf(ruleFamilies[4]);
 
 /**
  * These chains run after nftables has handled in-cluster clients, so connections that are already DNATed match no
@@ -190,7 +190,7 @@ const FRONT = frontendOf(ruleFamilies[4]);
  */
 const IPVS_CHAINS = `
   chain lead {
-    ${FRONT} @served4 ct mark set ${LED}
+    ${FRONTEND} @served4 ct mark set ${ROUTED}
   }
   chain lead_pre {
     type filter hook prerouting priority dstnat + 5
@@ -199,7 +199,7 @@ const IPVS_CHAINS = `
     ct state new ip saddr @bridged4 jump lead
     ct state new ip saddr @elsewhere4 jump lead
     ct state new ip daddr != @services4 jump lead
-    ct mark ${LED} meta mark set meta mark or ${LOCAL_MARK}
+    ct mark ${ROUTED} meta mark set meta mark or ${LOCAL_MARK}
   }
   chain lead_out {
     type filter hook output priority -99

@@ -37,11 +37,14 @@ export interface ServiceFollowerDependencies {
   readonly logger: Logger;
 }
 
-const leftEnds = ({ before, after }: ClaimChange): readonly ServiceEndpoint[] => {
-  const stay = new Set(after && allEnds(after).map(endText));
-  return before?.protocol === 'TCP' ? allEnds(before).filter((end) => !stay.has(endText(end))) : [];
+const removedEndpoints = ({ before, after }: ClaimChange): readonly ServiceEndpoint[] => {
+  const stay = new Set(after && allEndpoints(after).map(endText));
+  return before?.protocol === 'TCP' ? allEndpoints(before).filter((end) => !stay.has(endText(end))) : [];
 };
-const allEnds = ({ ends, endsFromInside = [] }: Frontend): readonly ServiceEndpoint[] => [...ends, ...endsFromInside];
+const allEndpoints = ({ ends, endsFromInside = [] }: Frontend): readonly ServiceEndpoint[] => [
+  ...ends,
+  ...endsFromInside,
+];
 
 export class ServiceFollower {
   readonly #services: SubscribedFeed<ServiceItem>;
@@ -155,9 +158,9 @@ export class ServiceFollower {
     this.#changed.clear();
     this.#claims = new FrontendClaims();
     await this.#claimAll([...this.#services.items.keys()]);
-    const fronts = this.#claims.changes().flatMap(({ after }) => after ?? []);
-    await this.parts.rules.load(fronts);
-    this.parts.flows.end(fronts);
+    const frontends = this.#claims.changes().flatMap(({ after }) => after ?? []);
+    await this.parts.rules.load(frontends);
+    this.parts.flows.end(frontends);
     this.#isLoaded = true;
     this.#changedMs = this.parts.clock.now();
   }
@@ -175,7 +178,7 @@ export class ServiceFollower {
     );
     this.parts.flows.end(
       changes.flatMap(({ before, after }) => after ?? (before ? { ...before, ends: [], endsFromInside: [] } : [])),
-      changes.flatMap(leftEnds),
+      changes.flatMap(removedEndpoints),
     );
     this.#changedMs = this.parts.clock.now();
   }

@@ -3,9 +3,9 @@ import type { Frontend } from '../../../networking/services/frontends.js';
 
 export interface ServiceRules {
   /** Loads all frontends, replacing a previous agent's rules without breaking connections. Idempotent. */
-  load(fronts: readonly Frontend[]): Promise<void>;
-  /** Applies changes after `load`. `fronts` were added or modified; `gone` were removed. */
-  change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void>;
+  load(frontends: readonly Frontend[]): Promise<void>;
+  /** Applies changes after `load`. `frontends` were added or modified; `gone` were removed. */
+  change(frontends: readonly Frontend[], gone: readonly Frontend[]): Promise<void>;
   /** Sets the addresses of the cluster's pods that are on Docker's bridge. */
   setBridged(addresses: ReadonlySet<string>): Promise<void>;
   /** Sets the cluster's pod ranges on other machines. */

@@ -3,20 +3,20 @@ import type { ServiceEndpoint } from '../../../networking/services/choose-endpoi
 
 export const endText = ({ address, port }: ServiceEndpoint): string => `${address} . ${port}`;
 
-/** Orders `ends` as closely as possible to `before`. Returns `ends` itself if it is already in that order. */
+/** Orders `endpoints` as closely as possible to `before`. Returns `endpoints` itself if it is already in that order. */
 export function inSlotsOf(
   before: readonly ServiceEndpoint[],
-  ends: readonly ServiceEndpoint[],
+  endpoints: readonly ServiceEndpoint[],
 ): readonly ServiceEndpoint[] {
-  const placed = placedBeside(before, ends);
-  return placed.every((end, slot) => end === ends[slot]) ? ends : placed;
+  const placed = placedBeside(before, endpoints);
+  return placed.every((end, slot) => end === endpoints[slot]) ? endpoints : placed;
 }
 
 function placedBeside(
   before: readonly ServiceEndpoint[],
-  ends: readonly ServiceEndpoint[],
+  endpoints: readonly ServiceEndpoint[],
 ): readonly ServiceEndpoint[] {
-  const left = new Map(ends.map((end) => [endText(end), end]));
+  const left = new Map(endpoints.map((end) => [endText(end), end]));
   const slots = before.map((old) => {
     const end = left.get(endText(old));
     left.delete(endText(old));

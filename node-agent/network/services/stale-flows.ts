@@ -17,7 +17,7 @@ import { frontendKey } from './frontend-elements.js';
  */
 const LEFT_MS = 40_000;
 const SOON_MS = 1_000;
-const AGAIN_MS = 5_000;
+const RETRY_MS = 5_000;
 
 export class StaleFlows {
   readonly #waiting = new Map<string, Frontend>();
@@ -36,8 +36,9 @@ export class StaleFlows {
   /**
    * Schedules a cleanup in the background; call after the rules are updated. `left` lists the removed TCP endpoints.
    */
-  end(fronts: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
-    for (const front of fronts) if (front.protocol === 'UDP') this.#waiting.set(frontendKey(front), front);
+  end(frontends: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
+    for (const frontend of frontends)
+      if (frontend.protocol === 'UDP') this.#waiting.set(frontendKey(frontend), frontend);
     if (this.#waiting.size > 0 && !this.#isWorking) void this.#work();
     const untilMs = this.clock.monotonic() + LEFT_MS;
     const known = left.filter(({ address }) => !address.includes(':'));
@@ -48,9 +49,9 @@ export class StaleFlows {
   async #work(): Promise<void> {
     this.#isWorking = true;
     while (this.#waiting.size > 0) {
-      const fronts = [...this.#waiting.values()];
+      const frontends = [...this.#waiting.values()];
       this.#waiting.clear();
-      await this.#end(fronts, []);
+      await this.#end(frontends, []);
     }
     this.#isWorking = false;
   }
@@ -74,11 +75,11 @@ export class StaleFlows {
     this.#lookMs = Number.POSITIVE_INFINITY;
     const now = this.clock.monotonic();
     for (const [end, untilMs] of this.#left) if (untilMs <= now) this.#left.delete(end);
-    if (this.#left.size > 0) this.#lookAfter(AGAIN_MS);
+    if (this.#left.size > 0) this.#lookAfter(RETRY_MS);
   }
 
-  async #end(fronts: readonly Frontend[], left: readonly string[]): Promise<void> {
-    await endStaleFlows(fronts, left).catch((error: Error) =>
+  async #end(frontends: readonly Frontend[], left: readonly string[]): Promise<void> {
+    await endStaleFlows(frontends, left).catch((error: Error) =>
       this.logger.warn({ error: error.message }, 'clients of pods that have gone may wait for minutes'),
     );
   }
@@ -86,10 +87,10 @@ export class StaleFlows {
 
 /** Returns the number of deleted entries. Rejects if perl is missing or the agent lacks permission. */
 export async function endStaleFlows(
-  fronts: readonly Pick<Frontend, 'address' | 'port' | 'ends' | 'endsFromInside'>[],
+  frontends: readonly Pick<Frontend, 'address' | 'port' | 'ends' | 'endsFromInside'>[],
   left: readonly string[] = [],
 ): Promise<number> {
-  const lines = fronts
+  const lines = frontends
     .filter(({ address }) => !address.includes(':'))
     .map(({ address, port, ends, endsFromInside = [] }) => {
       const all = [...ends, ...endsFromInside].map((end) => `${end.address}:${end.port}`);

@@ -59,14 +59,14 @@ export class CsiDrivers implements PluginKind {
     this.#reportTimer?.cancel();
     const all = [...this.#drivers.values()];
     const topology = Object.assign({}, ...all.map((driver) => driver.topology)) as Record<string, string>;
-    let againMs = RESYNC_MS;
+    let retryMs = RESYNC_MS;
     try {
       await this.tell({ drivers: all.map(({ node }) => node), topology });
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'failed to report CSI drivers to the API; will retry');
-      againMs = RETRY_MS;
+      retryMs = RETRY_MS;
     }
     this.#reportTimer?.cancel();
-    if (!this.#isStopped) this.#reportTimer = this.clock.after(againMs, () => void this.#reportAll());
+    if (!this.#isStopped) this.#reportTimer = this.clock.after(retryMs, () => void this.#reportAll());
   }
 }

@@ -30,5 +30,5 @@ export const stageRequest = (mounting: Mounting) => ({
 export const publishRequest = (
   mounting: Mounting,
   targetPath: string,
-  told: { readonly context: Readonly<Record<string, string>>; readonly secrets: Readonly<Record<string, string>> },
-) => ({ ...commonOf(mounting), targetPath, isReadOnly: mounting.volume.isReadOnly, ...told });
+  published: { readonly context: Readonly<Record<string, string>>; readonly secrets: Readonly<Record<string, string>> },
+) => ({ ...commonOf(mounting), targetPath, isReadOnly: mounting.volume.isReadOnly, ...published });

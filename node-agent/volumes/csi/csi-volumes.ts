@@ -64,7 +64,7 @@ export class CsiVolumes {
 
   /** Loads the mount records that an earlier agent left. */
   async open(): Promise<void> {
-    for (const [place, record] of await this.#records.all()) this.#inUse.set(place, uniqueName(record));
+    for (const [recordPath, record] of await this.#records.all()) this.#inUse.set(recordPath, uniqueName(record));
   }
 
   /** The volumes that must not be detached. */
@@ -82,17 +82,17 @@ export class CsiVolumes {
 
   /** Returns the path of the mounted directory or device. Throws VolumeError or GrpcError. */
   setUp(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<string> {
-    const place = this.#records.placeOf(pod.metadata.uid, volume.name);
-    const target = join(place, 'mount');
+    const recordPath = this.#records.placeOf(pod.metadata.uid, volume.name);
+    const target = join(recordPath, 'mount');
     return this.#mutex.take(uniqueName(volumeIdentityOf(volume)), async () => {
       if (await this.isSetUp(target)) return target;
       const driver = this.parts.driver(volume.driver);
       const facts = await this.#factsOnceAttached(sources);
-      const why = validateLifecycleMode(volume, facts.driver) ?? findAttachProblem(facts);
-      if (why) throw new VolumeError(why);
+      const problem = validateLifecycleMode(volume, facts.driver) ?? findAttachProblem(facts);
+      if (problem) throw new VolumeError(problem);
       const record = recordOf(volume);
-      await this.#records.write(place, record);
-      this.#inUse.set(place, uniqueName(record));
+      await this.#records.write(recordPath, record);
+      this.#inUse.set(recordPath, uniqueName(record));
       await this.#staged.stage(driver, volume, facts, group);
       await this.#publish(driver, pod, volume, target, facts, sources, group);
       if (
@@ -103,7 +103,7 @@ export class CsiVolumes {
         await reportIfSlow(this.parts.asRoot({ kind: 'group', path: target, group }), this.parts.clock, () =>
           sources.ownershipIsSlow(),
         );
-      await this.#records.write(place, { ...record, doneIn: this.parts.bootId });
+      await this.#records.write(recordPath, { ...record, doneIn: this.parts.bootId });
       return target;
     });
   }
@@ -134,10 +134,10 @@ export class CsiVolumes {
 
   /** Tears down all CSI volumes of a pod. Throws VolumeError or GrpcError, and can then be retried. */
   async tearDown(podUid: string): Promise<void> {
-    for (const place of await this.#records.ofPod(podUid)) {
-      const record = await this.#records.read(place);
-      if (record) await this.#mutex.take(uniqueName(record), () => this.#undo(place, record));
-      else await this.#records.remove(place); // The agent was killed before it called the driver.
+    for (const recordPath of await this.#records.ofPod(podUid)) {
+      const record = await this.#records.read(recordPath);
+      if (record) await this.#mutex.take(uniqueName(record), () => this.#undo(recordPath, record));
+      else await this.#records.remove(recordPath); // The agent was killed before it called the driver.
     }
     await this.#records.forgetPod(podUid);
   }
@@ -162,25 +162,25 @@ export class CsiVolumes {
   ): Promise<void> {
     const stagingPath = this.#staged.pathOf(driver, volume);
     const mounting = { volume, facts, can: driver.can, gid: group?.gid, stagingPath };
-    const told = await volumeContext(pod, volume, facts, sources);
-    await driver.call(publishVolume, publishRequest(mounting, targetPath, told));
+    const context = await volumeContext(pod, volume, facts, sources);
+    await driver.call(publishVolume, publishRequest(mounting, targetPath, context));
   }
 
-  async #undo(place: string, record: MountRecord): Promise<void> {
+  async #undo(recordPath: string, record: MountRecord): Promise<void> {
     const driver = this.parts.driver(record.driverName);
-    const target = join(place, 'mount');
+    const target = join(recordPath, 'mount');
     await driver.call(unpublishVolume, { volumeId: record.volumeHandle, targetPath: target });
     if (await isMounted(target))
       throw new VolumeError(`driver ${record.driverName} left ${target} mounted after NodeUnpublishVolume`);
     // Drivers should remove the target, but not all do.
     await rm(target, { force: true }).catch(() => removeEmpty(target));
-    if (!(await this.#isUsedElsewhere(place, record))) await this.#staged.unstage(driver, record);
-    await this.#records.remove(place);
-    this.#inUse.delete(place);
+    if (!(await this.#isUsedElsewhere(recordPath, record))) await this.#staged.unstage(driver, record);
+    await this.#records.remove(recordPath);
+    this.#inUse.delete(recordPath);
   }
 
-  async #isUsedElsewhere(place: string, record: VolumeIdentity): Promise<boolean> {
-    const others = [...(await this.#records.all())].filter(([each]) => each !== place);
+  async #isUsedElsewhere(recordPath: string, record: VolumeIdentity): Promise<boolean> {
+    const others = [...(await this.#records.all())].filter(([each]) => each !== recordPath);
     return others.some(([, other]) => uniqueName(other) === uniqueName(record));
   }
 }

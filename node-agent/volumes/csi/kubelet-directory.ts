@@ -20,22 +20,22 @@ export const kubeletDirectory = '/var/lib/kubelet';
 const OWNER = '.troupe';
 /** Entries that do not indicate another owner. Tools install seccomp profiles even where there is no kubelet. */
 const NEUTRAL_ENTRIES: readonly string[] = ['seccomp', OWNER];
-const FOLDERS = ['device-plugins', 'plugins', 'plugins_registry', 'pods'] as const;
+const DIRECTORIES = ['device-plugins', 'plugins', 'plugins_registry', 'pods'] as const;
 
 async function ownerOf(root: string): Promise<string | undefined> {
   return readFile(join(root, OWNER), 'utf8').catch(() => undefined);
 }
 
-export const isOwnedBy = async (root: string, dataFolder: string): Promise<boolean> =>
-  (await ownerOf(root)) === dataFolder;
+export const isOwnedBy = async (root: string, dataDirectory: string): Promise<boolean> =>
+  (await ownerOf(root)) === dataDirectory;
 
 /**
  * Returns why the directory cannot be claimed, or undefined if it can. A cluster whose data directory is gone counts as
  * deleted.
  */
-async function findOwnerConflict(root: string, dataFolder: string): Promise<string | undefined> {
+async function findOwnerConflict(root: string, dataDirectory: string): Promise<string | undefined> {
   const owner = await ownerOf(root);
-  if (owner === dataFolder || (owner !== undefined && !existsSync(owner))) return undefined;
+  if (owner === dataDirectory || (owner !== undefined && !existsSync(owner))) return undefined;
   if (owner !== undefined) return `${root} is in use by the cluster with the data directory ${owner}`;
   const names = await readdir(root).catch(() => []);
   const foreign = names.find((name) => !NEUTRAL_ENTRIES.includes(name));
@@ -43,11 +43,11 @@ async function findOwnerConflict(root: string, dataFolder: string): Promise<stri
 }
 
 /** Claims the directory for this cluster. Idempotent. Throws an Error with the reason if it cannot. */
-export async function claimKubeletDirectory(root: string, dataFolder: string): Promise<void> {
-  const why = await findOwnerConflict(root, dataFolder);
-  if (why) throw new Error(`${why}, so CSI drivers and device plugins are disabled on this node`);
-  for (const name of FOLDERS) await mkdir(join(root, name), { recursive: true, mode: 0o750 });
-  await writeFile(join(root, OWNER), dataFolder);
+export async function claimKubeletDirectory(root: string, dataDirectory: string): Promise<void> {
+  const reason = await findOwnerConflict(root, dataDirectory);
+  if (reason) throw new Error(`${reason}, so CSI drivers and device plugins are disabled on this node`);
+  for (const name of DIRECTORIES) await mkdir(join(root, name), { recursive: true, mode: 0o750 });
+  await writeFile(join(root, OWNER), dataDirectory);
   await share(root);
 }
 
@@ -55,9 +55,9 @@ export async function claimKubeletDirectory(root: string, dataFolder: string): P
  * Prepares the directory for adding pod directories, which every cluster on the machine may do. Throws if a kubelet
  * owns it, because the kubelet would delete the volumes of pods that it does not know.
  */
-export async function joinKubeletDirectory(root: string, dataFolder: string): Promise<void> {
+export async function joinKubeletDirectory(root: string, dataDirectory: string): Promise<void> {
   if ((await ownerOf(root)) === undefined)
-    throw new Error((await findOwnerConflict(root, dataFolder)) ?? `${root} is not set up`);
+    throw new Error((await findOwnerConflict(root, dataDirectory)) ?? `${root} is not set up`);
   await share(root);
 }
 
@@ -72,16 +72,16 @@ async function share(root: string): Promise<void> {
  * Releases the directory when a cluster is deleted. Files of others stay, and a cluster that still has pods there
  * becomes the owner.
  */
-export async function releaseKubeletDirectory(root: string, dataFolder: string): Promise<void> {
-  if (!(await isOwnedBy(root, dataFolder))) return;
-  const [successor] = await removePodDirectories(root, dataFolder);
+export async function releaseKubeletDirectory(root: string, dataDirectory: string): Promise<void> {
+  if (!(await isOwnedBy(root, dataDirectory))) return;
+  const [successor] = await removePodDirectories(root, dataDirectory);
   const pods = join(root, 'pods');
   for (const uid of await namesIn(pods)) {
     const volumes = join(pods, uid, 'volumes');
     await removeUnmounted(join(volumes, CSI_DIRECTORY));
     for (const directory of [volumes, join(pods, uid)]) await removeIfEmpty(directory);
   }
-  for (const name of FOLDERS) if (name !== 'pods') await removeUnmounted(join(root, name));
+  for (const name of DIRECTORIES) if (name !== 'pods') await removeUnmounted(join(root, name));
   if (successor !== undefined) return writeFile(join(root, OWNER), successor);
   await unmountBelow(root);
   await removeIfEmpty(pods);

@@ -16,9 +16,10 @@ const clusterOf = (directory: string): Promise<string | undefined> =>
   readFile(join(directory, MARKER), 'utf8').catch(() => undefined);
 
 /** Idempotent. */
-export async function createPodDirectory(directory: string, dataFolder: string): Promise<void> {
+export async function createPodDirectory(directory: string, dataDirectory: string): Promise<void> {
   await mkdir(directory, { recursive: true, mode: 0o750 });
-  if ((await clusterOf(directory)) !== dataFolder) await writeFileAtomic(join(directory, MARKER), dataFolder, 0o600);
+  if ((await clusterOf(directory)) !== dataDirectory)
+    await writeFileAtomic(join(directory, MARKER), dataDirectory, 0o600);
 }
 
 /** Idempotent. */
@@ -33,8 +34,8 @@ export async function publishVolume(source: string, target: string): Promise<voi
 }
 
 /** Skips the directories of other clusters and the mounts of CSI drivers. Throws if something stays mounted. */
-export async function removePodDirectory(directory: string, dataFolder: string): Promise<void> {
-  if ((await clusterOf(directory)) !== dataFolder) return;
+export async function removePodDirectory(directory: string, dataDirectory: string): Promise<void> {
+  if ((await clusterOf(directory)) !== dataDirectory) return;
   const volumes = join(directory, 'volumes');
   for (const plugin of await namesIn(volumes)) {
     if (plugin === CSI_DIRECTORY) continue;
@@ -51,13 +52,13 @@ export async function removePodDirectory(directory: string, dataFolder: string):
  * Removes the pod directories of this cluster and of deleted clusters. Returns the data directories of the remaining
  * clusters.
  */
-export async function removePodDirectories(root: string, dataFolder: string): Promise<readonly string[]> {
+export async function removePodDirectories(root: string, dataDirectory: string): Promise<readonly string[]> {
   const others = new Set<string>();
   for (const uid of await namesIn(join(root, 'pods'))) {
     const directory = join(root, 'pods', uid);
     const cluster = await clusterOf(directory);
     if (cluster === undefined) continue;
-    if (cluster === dataFolder || !existsSync(cluster)) await removePodDirectory(directory, cluster);
+    if (cluster === dataDirectory || !existsSync(cluster)) await removePodDirectory(directory, cluster);
     else others.add(cluster);
   }
   return [...others];

@@ -21,8 +21,8 @@ export interface MountRecord {
 
 const isGone = ({ code }: NodeJS.ErrnoException) => code === 'ENOENT' || code === 'ENOTDIR';
 
-export async function namesIn(folder: string): Promise<string[]> {
-  return readdir(folder).catch((error: NodeJS.ErrnoException) => {
+export async function namesIn(directory: string): Promise<string[]> {
+  return readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (isGone(error)) return [];
     throw error;
   });
@@ -37,41 +37,41 @@ export class MountRecords {
     return join(this.root, 'pods', podUid, 'volumes', CSI_DIRECTORY, volume);
   }
 
-  async read(place: string): Promise<MountRecord | undefined> {
+  async read(recordPath: string): Promise<MountRecord | undefined> {
     try {
-      return JSON.parse(await readFile(join(place, FILE), 'utf8')) as MountRecord;
+      return JSON.parse(await readFile(join(recordPath, FILE), 'utf8')) as MountRecord;
     } catch (error) {
       if (isGone(error as NodeJS.ErrnoException)) return undefined;
       throw error;
     }
   }
 
-  async write(place: string, record: MountRecord): Promise<void> {
-    ensureDirectory(place, 0o750);
-    await writeFileAtomic(join(place, FILE), JSON.stringify(record), 0o600);
+  async write(recordPath: string, record: MountRecord): Promise<void> {
+    ensureDirectory(recordPath, 0o750);
+    await writeFileAtomic(join(recordPath, FILE), JSON.stringify(record), 0o600);
   }
 
   /** Also removes the directory, which must be empty by then. No user files are ever deleted. */
-  async remove(place: string): Promise<void> {
-    await rm(join(place, FILE), { force: true });
-    await rm(temporaryName(join(place, FILE)), { force: true });
-    await rm(join(place, `.${FILE}`), { force: true }); // The temporary name in version 0.1.
-    await removeEmpty(place);
+  async remove(recordPath: string): Promise<void> {
+    await rm(join(recordPath, FILE), { force: true });
+    await rm(temporaryName(join(recordPath, FILE)), { force: true });
+    await rm(join(recordPath, `.${FILE}`), { force: true }); // The temporary name in version 0.1.
+    await removeEmpty(recordPath);
   }
 
   /** Returns the directories of all CSI volumes of a pod. */
   async ofPod(podUid: string): Promise<readonly string[]> {
-    const folder = dirname(this.placeOf(podUid, 'any'));
-    return (await namesIn(folder)).map((name) => join(folder, name));
+    const directory = dirname(this.placeOf(podUid, 'any'));
+    return (await namesIn(directory)).map((name) => join(directory, name));
   }
 
   /** Returns the records of all CSI volumes on this machine, by directory. */
   async all(): Promise<ReadonlyMap<string, MountRecord>> {
     const found = new Map<string, MountRecord>();
     for (const uid of await namesIn(join(this.root, 'pods')))
-      for (const place of await this.ofPod(uid)) {
-        const record = await this.read(place);
-        if (record) found.set(place, record);
+      for (const recordPath of await this.ofPod(uid)) {
+        const record = await this.read(recordPath);
+        if (record) found.set(recordPath, record);
       }
     return found;
   }
@@ -81,13 +81,13 @@ export class MountRecords {
     const volumes = dirname(dirname(this.placeOf(podUid, 'any')));
     await removeEmpty(join(volumes, CSI_DIRECTORY));
     // A restore may have written files there while a volume was not mounted.
-    for (const folder of [volumes, dirname(volumes)]) await removeEmpty(folder).catch(() => {});
+    for (const directory of [volumes, dirname(volumes)]) await removeEmpty(directory).catch(() => {});
   }
 }
 
 /** Throws if the directory is not empty. */
-export async function removeEmpty(folder: string): Promise<void> {
-  await rmdir(folder).catch((error: NodeJS.ErrnoException) => {
+export async function removeEmpty(directory: string): Promise<void> {
+  await rmdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (!isGone(error)) throw error;
   });
 }

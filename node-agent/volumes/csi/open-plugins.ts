@@ -16,8 +16,8 @@ export class OpenPlugins {
   ) {}
 
   /** Existing plugins register shortly afterwards. Throws if the directory cannot be claimed. */
-  static async open(root: string, parts: NodePluginsDependencies): Promise<OpenPlugins> {
-    const { clock, logger, asRoot, bootId, tell, dataFolder } = parts;
+  static async open(root: string, deps: NodePluginsDependencies): Promise<OpenPlugins> {
+    const { clock, logger, asRoot, bootId, tell, dataFolder } = deps;
     await claimKubeletDirectory(root, dataFolder);
     const drivers = new CsiDrivers(clock, logger, tell);
     const volumes = new CsiVolumes({ root, asRoot, clock, bootId, driver: (name) => drivers.get(name) });

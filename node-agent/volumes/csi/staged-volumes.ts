@@ -44,25 +44,25 @@ export class StagedVolumes {
   async stage(driver: CsiDriver, volume: CsiVolume, facts: CsiVolumeInfo, group: FsGroup | undefined): Promise<void> {
     const stagingPath = this.pathOf(driver, volume);
     if (stagingPath === undefined) return;
-    const folder = dirname(stagingPath);
-    if ((await this.records.read(folder))?.doneIn === this.bootId) return;
+    const directory = dirname(stagingPath);
+    if ((await this.records.read(directory))?.doneIn === this.bootId) return;
     const record = volumeIdentityOf(volume);
-    await this.records.write(folder, record);
+    await this.records.write(directory, record);
     await mkdir(stagingPath, { recursive: true, mode: 0o750 });
     await driver.call(stageVolume, stageRequest({ volume, facts, can: driver.can, gid: group?.gid, stagingPath }));
-    await this.records.write(folder, { ...record, doneIn: this.bootId });
+    await this.records.write(directory, { ...record, doneIn: this.bootId });
   }
 
   /** Idempotent. Throws VolumeError or GrpcError. */
   async unstage(driver: CsiDriver, record: VolumeIdentity): Promise<void> {
-    const folder = this.#folderOf(record);
-    if (!(await this.records.read(folder))) return;
-    const stagingPath = join(folder, STAGING_DIRECTORY);
+    const directory = this.#folderOf(record);
+    if (!(await this.records.read(directory))) return;
+    const stagingPath = join(directory, STAGING_DIRECTORY);
     await driver.call(unstageVolume, { volumeId: record.volumeHandle, stagingPath });
     if (await isMounted(stagingPath))
       throw new VolumeError(`driver ${record.driverName} left ${stagingPath} mounted after NodeUnstageVolume`);
     await removeEmpty(stagingPath);
-    await this.records.remove(folder);
+    await this.records.remove(directory);
   }
 
   #folderOf({ driverName, volumeHandle }: VolumeIdentity): string {

@@ -65,10 +65,10 @@ class UnreadableObjects {
 
   describe(fileName: string | undefined): string {
     const rest = this.count > namedMax ? ` and ${this.count - namedMax} more` : '';
-    const remedy = fileName
+    const fix = fileName
       ? `add the original key back to the providers in ${fileName}`
       : 'start with --encryption-config FILE, where FILE contains that key';
-    return `cannot decrypt ${this.#first.join(', ')}${rest} without ${[...this.#keys].join(' and ')}: ${remedy}`;
+    return `cannot decrypt ${this.#first.join(', ')}${rest} without ${[...this.#keys].join(' and ')}: ${fix}`;
   }
 }
 

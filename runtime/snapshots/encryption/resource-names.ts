@@ -15,8 +15,8 @@ export function matchesResource(type: string, name: string): boolean {
 
 export function validateNames(errors: FieldErrors, names: readonly string[], path: string): void {
   for (const [i, name] of names.entries()) {
-    const why = checkName(name);
-    if (why) errors.add(`${path}[${i}]`, `Invalid value: ${JSON.stringify(name)}: ${why}`);
+    const problem = checkName(name);
+    if (problem) errors.add(`${path}[${i}]`, `Invalid value: ${JSON.stringify(name)}: ${problem}`);
   }
 }
 

@@ -6,7 +6,7 @@ import { type LinkOptions, RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
 
 /** KEYS[1]: the cluster's tag. ARGV: format. Never lowers the format. */
-const RAISE_FORMAT = redisScript(
+const BUMP_FORMAT = redisScript(
   'raise-format',
   'frees',
   `
@@ -24,7 +24,7 @@ export class ClusterFormat {
 
   /** Throws StoreUnusableError. */
   static async open(options: Omit<LinkOptions, 'scripts' | 'name'>): Promise<ClusterFormat> {
-    const link = await RedisLink.open({ ...options, scripts: [RAISE_FORMAT], name: 'troupe.format' });
+    const link = await RedisLink.open({ ...options, scripts: [BUMP_FORMAT], name: 'troupe.format' });
     return new ClusterFormat(link, options.cluster);
   }
 
@@ -48,7 +48,7 @@ export class ClusterFormat {
 
   /** Upgrades the format, unless it is already at least `format`. */
   async raiseTo(format: number): Promise<void> {
-    await this.link.run(RAISE_FORMAT, clusterTag(this.cluster), [format]);
+    await this.link.run(BUMP_FORMAT, clusterTag(this.cluster), [format]);
   }
 
   close(): Promise<void> {

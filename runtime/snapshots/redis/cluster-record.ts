@@ -88,8 +88,8 @@ function validateRecord(link: RedisLink, cluster: string, fields: Fields, wanted
   const [format, slots, originRunId] = fields;
   if (!/^\d+$/.test(format ?? '') || !slots || !originRunId)
     throw foreignDataError(link, `${clusterTag(cluster)}:cluster`);
-  const why = findFormatMismatch(Number(format));
-  if (why !== undefined) throw new StoreUnusableError(`${link.where}: cluster ${cluster} ${why}`);
+  const problem = findFormatMismatch(Number(format));
+  if (problem !== undefined) throw new StoreUnusableError(`${link.where}: cluster ${cluster} ${problem}`);
   if (slots !== wanted) {
     throw new StoreUnusableError(
       `${link.where}: cluster ${cluster} was created with slots ${slots}, but this host is configured with ${wanted}: slot counts cannot change, so start a version that uses the original ones`,

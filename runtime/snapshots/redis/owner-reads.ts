@@ -53,7 +53,7 @@ export class OwnerReads {
     };
     await Promise.all([...slots].map(readType));
     // Read the leases after the claims. Otherwise a lease that expired in between would count as valid.
-    const living = await this.#readLiveLeases(
+    const live = await this.#readLiveLeases(
       reader,
       new Set([...claims.values()].map(({ token }) => token.incarnation)),
     );
@@ -61,16 +61,16 @@ export class OwnerReads {
       const claim = claims.get(idOf(type, slot));
       if (!claim) return NO_OWNER;
       const last = claim.token.incarnation;
-      return claim.held ? { token: claim.token, leaseEnded: !living.has(last), last } : { ...NO_OWNER, last };
+      return claim.held ? { token: claim.token, leaseEnded: !live.has(last), last } : { ...NO_OWNER, last };
     };
   }
 
   async #readLiveLeases(reader: RedisLink, incarnations: ReadonlySet<string>): Promise<ReadonlySet<string>> {
-    const living = new Set<string>();
+    const live = new Set<string>();
     const check = async (incarnation: string) => {
-      if ((await reader.call('EXISTS', leaseKey(this.cluster, incarnation))) !== 0) living.add(incarnation);
+      if ((await reader.call('EXISTS', leaseKey(this.cluster, incarnation))) !== 0) live.add(incarnation);
     };
     await Promise.all([...incarnations].map(check));
-    return living;
+    return live;
   }
 }

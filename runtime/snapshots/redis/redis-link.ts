@@ -212,9 +212,9 @@ export class RedisLink {
   /** Rereads the server's INFO. Drops the connection and throws StoreUnavailableError if it is no longer a usable primary. */
   async probe(): Promise<ServerInfo> {
     const info = parseServerInfo((await this.callWithFailoverCheck('INFO')) as string);
-    const why = checkPrimary(info);
-    if (why !== undefined) {
-      this.drop(why);
+    const problem = checkPrimary(info);
+    if (problem !== undefined) {
+      this.drop(problem);
       throw this.#unavailableError();
     }
     const previous = this.#info?.runId;
@@ -240,8 +240,8 @@ export class RedisLink {
   }
 
   /** Drops the connection and reconnects. Pending commands have unknown outcomes. */
-  drop(why: string): void {
-    this.#lastError = why;
+  drop(reason: string): void {
+    this.#lastError = reason;
     this.#redis.disconnect(true);
   }
 
@@ -298,8 +298,8 @@ export class RedisLink {
       const info = parseServerInfo(infoText);
       const previous = this.#info?.runId;
       const isKnown = previous === info.runId || (info.isAofPending && (await this.#isTakenOver(info)));
-      const why = checkPrimary(info) ?? (isKnown ? undefined : checkInitialAof(info));
-      if (why !== undefined) throw new Error(why);
+      const problem = checkPrimary(info) ?? (isKnown ? undefined : checkInitialAof(info));
+      if (problem !== undefined) throw new Error(problem);
       this.#info = info;
       this.#failures = 0;
       this.#lostMs = undefined;
@@ -391,8 +391,8 @@ export class RedisLink {
       // sent.
       if (error.message.startsWith("Stream isn't writeable")) throw this.#unavailableError();
       // The original message only names an ioredis option.
-      const why = error.message.includes('maxRetriesPerRequest') ? 'the connection was lost' : error.message;
-      const message = `Redis at ${this.where} did not respond: ${why}`;
+      const reason = error.message.includes('maxRetriesPerRequest') ? 'the connection was lost' : error.message;
+      const message = `Redis at ${this.where} did not respond: ${reason}`;
       throw this.#options.readOnly ? new StoreUnavailableError(message) : new UnknownOutcomeError(message);
     }
     if (error.message.startsWith('READONLY')) {

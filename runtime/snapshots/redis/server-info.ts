@@ -100,8 +100,8 @@ export function checkServer(
   settings: ServerSettings,
   durability: Durability,
 ): string[] {
-  const refuse = (why: string): never => {
-    throw new StoreUnusableError(`cannot use ${where} as the store: ${why}`);
+  const refuse = (reason: string): never => {
+    throw new StoreUnusableError(`cannot use ${where} as the store: ${reason}`);
   };
   const policy = settings.get('maxmemory-policy') ?? info.policy;
   if (policy !== 'noeviction') {
@@ -129,7 +129,7 @@ function checkFsync(
   settings: ServerSettings,
   { level }: Durability,
   unreadable: string[],
-  refuse: (why: string) => never,
+  refuse: (reason: string) => never,
 ): void {
   const fsync = settings.get('appendfsync');
   if (fsync === undefined) unreadable.push('appendfsync');
@@ -153,7 +153,7 @@ function checkReplicas(
   settings: ServerSettings,
   replicas: number,
   unreadable: string[],
-  refuse: (why: string) => never,
+  refuse: (reason: string) => never,
 ): void {
   const least = settings.get('min-replicas-to-write');
   const wanted = `set \`min-replicas-to-write ${replicas}\``;

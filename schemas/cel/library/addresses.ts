@@ -61,9 +61,9 @@ function addressOf(text: string): Address {
 }
 
 function cidrOf(text: string): Cidr {
-  const fail = (why: string): never => {
+  const fail = (reason: string): never => {
     throw new Failure(
-      `network address parse error during conversion from string: network address parse error during conversion from string: netip.ParsePrefix(${quoted(text)}): ${why}`,
+      `network address parse error during conversion from string: network address parse error during conversion from string: netip.ParsePrefix(${quoted(text)}): ${reason}`,
     );
   };
   const slash = text.lastIndexOf('/');

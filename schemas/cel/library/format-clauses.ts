@@ -30,7 +30,7 @@ export function writeFormat(format: string, argumentsCount: number, write: Write
   });
 }
 
-const badPrecision = (why: string) => `could not parse formatting clause: error while parsing precision: ${why}`;
+const badPrecision = (reason: string) => `could not parse formatting clause: error while parsing precision: ${reason}`;
 
 const typeErrorByClause: Readonly<Record<string, string>> = {
   s: 'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',

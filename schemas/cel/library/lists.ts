@@ -35,13 +35,13 @@ function positionOf(list: ListValue, item: Value, meter: Meter, last: boolean): 
 }
 
 function slice(list: ListValue, start: bigint, end: bigint): ListValue {
-  const why =
+  const reason =
     start < 0n || end < 0n
       ? 'negative indexes not supported'
       : start > end
         ? 'start index must be less than or equal to end index'
         : end > list.size && `list is length ${list.size}`;
-  if (why) throw new Failure(`cannot slice(${start}, ${end}), ${why}`);
+  if (reason) throw new Failure(`cannot slice(${start}, ${end}), ${reason}`);
   return new ItemList(Array.from({ length: Number(end - start) }, (_, i) => list.at(Number(start) + i)));
 }
 

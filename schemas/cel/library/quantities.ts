@@ -60,8 +60,9 @@ const completed = (text: string) => (text === '' ? text : text.replace(/^[+-]?(?
 /** Throws a Failure for an invalid quantity. */
 function parse(given: string): Quantity {
   const text = completed(given);
-  const why = findQuantityError(text);
-  if (why) throw new Failure(given !== '' && WITH_ANY_SUFFIX.test(given) ? "unable to parse quantity's suffix" : why);
+  const problem = findQuantityError(text);
+  if (problem)
+    throw new Failure(given !== '' && WITH_ANY_SUFFIX.test(given) ? "unable to parse quantity's suffix" : problem);
   return new Quantity(nanosOfQuantity(text), scaleOf(text));
 }
 

@@ -18,8 +18,8 @@ export type Regex =
 
 /** An invalid RE2 pattern. The message matches Go's. */
 export class PatternError extends Error {
-  constructor(why: string, where: string) {
-    super(`error parsing regexp: ${why}: \`${where}\``);
+  constructor(reason: string, where: string) {
+    super(`error parsing regexp: ${reason}: \`${where}\``);
   }
 }
 

@@ -74,9 +74,13 @@ class Check {
     if (rules.length === 0 || this.formErrors.length > before) return;
     const declared = node.declared ?? declare(node.schema, node.isResource, 'selfType');
     if (!declared) {
-      const why =
+      const reason =
         'internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations';
-      this.errors.push({ reason: 'InternalError', field: `${node.path}.${RULES}`, message: `Internal error: ${why}` });
+      this.errors.push({
+        reason: 'InternalError',
+        field: `${node.path}.${RULES}`,
+        message: `Internal error: ${reason}`,
+      });
       return;
     }
     for (const [i, rule] of rules.entries())
@@ -95,11 +99,11 @@ class Check {
       this.cost('estimated messageExpression cost', `${path}.messageExpression`, messageExpression.costMax);
     }
     if (compiled.usesOldSelf && node.withoutOld !== undefined) {
-      const why = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${node.withoutOld}`;
-      this.errors.push(invalid(`${path}.rule`, rule.rule, why));
+      const reason = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${node.withoutOld}`;
+      this.errors.push(invalid(`${path}.rule`, rule.rule, reason));
     } else if (!compiled.usesOldSelf && rule.optionalOldSelf !== undefined) {
-      const why = 'may not be set if oldSelf is not used in rule';
-      this.errors.push(invalid(`${path}.optionalOldSelf`, rule.optionalOldSelf, why));
+      const reason = 'may not be set if oldSelf is not used in rule';
+      this.errors.push(invalid(`${path}.optionalOldSelf`, rule.optionalOldSelf, reason));
     }
   }
 

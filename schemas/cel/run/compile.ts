@@ -135,8 +135,8 @@ function compileAnyCall(node: Call, scope: Scope): Run {
 }
 
 function checkPattern(pattern: Value): void {
-  const why = typeof pattern === 'string' ? findPatternError(pattern) : undefined;
-  if (why) throw new Failure(why);
+  const reason = typeof pattern === 'string' ? findPatternError(pattern) : undefined;
+  if (reason) throw new Failure(reason);
 }
 
 function foldConstant(run: Run, name: string): Run {

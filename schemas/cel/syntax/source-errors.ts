@@ -37,11 +37,11 @@ function positionOf(text: string, at: number): Position {
   return { line, column: Array.from(text.slice(at === 0 ? 0 : lineStart, at)).length };
 }
 
-function describe(line: string | undefined, { message, ...place }: Position & { message: string }): string {
-  const head = `ERROR: <input>:${place.line}:${place.column + 1}: ${message}`;
+function describe(line: string | undefined, { message, ...position }: Position & { message: string }): string {
+  const head = `ERROR: <input>:${position.line}:${position.column + 1}: ${message}`;
   if (line === undefined || line.length > LINE_MAX) return head;
   const characters = Array.from(line.replaceAll('\t', ' '));
   const wide = (character: string | undefined) => character !== undefined && character > '\x7f';
-  const dots = characters.slice(0, place.column).map((character) => (wide(character) ? '．' : '.'));
-  return `${head}\n | ${characters.join('')}\n | ${dots.join('')}${wide(characters[place.column]) ? '＾' : '^'}`;
+  const dots = characters.slice(0, position.column).map((character) => (wide(character) ? '．' : '.'));
+  return `${head}\n | ${characters.join('')}\n | ${dots.join('')}${wide(characters[position.column]) ? '＾' : '^'}`;
 }

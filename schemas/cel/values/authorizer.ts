@@ -78,8 +78,8 @@ export class Authorizer extends AuthorizationValue {
     return new Authorizer(user, this.ask);
   }
 
-  decide(verb: string, asked: AccessTarget): Decision {
-    return new Decision(this.ask({ user: this.user, verb, ...asked, isQuestion: true }));
+  decide(verb: string, target: AccessTarget): Decision {
+    return new Decision(this.ask({ user: this.user, verb, ...target, isQuestion: true }));
   }
 }
 

@@ -67,16 +67,16 @@ function byKey(list: ListValue, keys: ListKeys, meter: Meter): Map<Key | undefin
 export function joinLists(a: ListValue, b: ListValue, meter: Meter): ListValue {
   const { keys } = a;
   if (!keys) return a.size === 0 ? b : b.size === 0 ? a : new JoinedList(a, b);
-  const places = byKey(a, keys, meter);
+  const indexByKey = byKey(a, keys, meter);
   meter.charge(b.size * NESTED_COST);
   const items = Array.from({ length: a.size }, (_, i) => a.at(i));
   for (let i = 0; i < b.size; i++) {
     const item = b.at(i);
-    const place = places.get(keys.keyOf(item));
-    if (place === undefined) {
-      places.set(keys.keyOf(item), items.length);
+    const index = indexByKey.get(keys.keyOf(item));
+    if (index === undefined) {
+      indexByKey.set(keys.keyOf(item), items.length);
       items.push(item);
-    } else if (keys.type === 'map') items[place] = item;
+    } else if (keys.type === 'map') items[index] = item;
   }
   return new ItemList(items, keys);
 }

@@ -54,10 +54,10 @@ export class FieldReader {
     return this.#typed(value, path, fallback, 'must be a whole number', Number.isInteger);
   }
 
-  #typed<T>(value: unknown, path: string, fallback: T, why: string, is: (value: unknown) => boolean): T {
+  #typed<T>(value: unknown, path: string, fallback: T, reason: string, is: (value: unknown) => boolean): T {
     if (value === undefined || value === null) return fallback;
     if (is(value)) return value as T;
-    this.reject(typeInvalid(path, value, why));
+    this.reject(typeInvalid(path, value, reason));
     return fallback;
   }
 }

@@ -40,8 +40,8 @@ function checkAttributes(errors: Errors, spec: Partial<ISelfSubjectAccessReviewS
     errors.push(invalid(OTHER, other, 'cannot be specified in combination with resourceAttributes'));
   }
   if (!resource && !other) {
-    const why = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
-    errors.push(invalid(RESOURCE, undefined, why));
+    const reason = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
+    errors.push(invalid(RESOURCE, undefined, reason));
   }
 }
 

@@ -73,18 +73,18 @@ function checkUsages(errors: Errors, usages: readonly string[] = []): void {
 function validate({ metadata, spec = {} }: Request): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { request = '', signerName = '', expirationSeconds } = spec;
-  const whyNot = findCsrError(request);
-  if (whyNot) errors.push(invalid(SPEC.child('request'), spec.request ?? null, whyNot));
+  const reason = findCsrError(request);
+  if (reason) errors.push(invalid(SPEC.child('request'), spec.request ?? null, reason));
   checkUsages(errors, spec.usages);
   if (signerName === LEGACY_SIGNER) {
-    const why = 'the legacy signerName is not allowed via this API version';
-    errors.push(invalid(SPEC.child('signerName'), signerName, why));
+    const problem = 'the legacy signerName is not allowed via this API version';
+    errors.push(invalid(SPEC.child('signerName'), signerName, problem));
   } else {
     checkSignerName(errors, SPEC.child('signerName'), signerName);
   }
   if (expirationSeconds !== undefined && expirationSeconds < EXPIRATION_SECONDS_MIN) {
-    const why = 'may not specify a duration less than 600 seconds (10 minutes)';
-    errors.push(invalid(SPEC.child('expirationSeconds'), expirationSeconds, why));
+    const problem = 'may not specify a duration less than 600 seconds (10 minutes)';
+    errors.push(invalid(SPEC.child('expirationSeconds'), expirationSeconds, problem));
   }
   return errors;
 }
@@ -123,8 +123,8 @@ function validateStatus(next: Request, previous: Request, mayDecide: boolean): F
   const path = STATUS.child('certificate');
   const { certificate = '' } = next.status ?? {};
   const before = previous.status?.certificate ?? '';
-  const whyNot = certificate && certificate !== before ? findCertificateChainError(certificate) : undefined;
-  if (whyNot) errors.push(invalid(path, '<certificate data>', whyNot));
+  const reason = certificate && certificate !== before ? findCertificateChainError(certificate) : undefined;
+  if (reason) errors.push(invalid(path, '<certificate data>', reason));
   checkDecisions(errors, next, previous, mayDecide);
   if (before && certificate !== before) {
     errors.push(forbidden(path, 'updates may not modify existing certificate content'));

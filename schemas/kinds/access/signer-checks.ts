@@ -55,8 +55,8 @@ const OTHER_NAME = `subject common name does not begin with ${NODE_USER_PREFIX}`
 
 export const findKubeletClientCsrError: Check = (request, usages) => {
   if (!isInNodesGroup(request)) return OTHER_GROUP;
-  const why = findForbiddenName(request);
-  if (why !== undefined) return why;
+  const problem = findForbiddenName(request);
+  if (problem !== undefined) return problem;
   return request.commonName.startsWith(NODE_USER_PREFIX) ? kubeletUsages(usages, 'client auth') : OTHER_NAME;
 };
 
@@ -64,8 +64,8 @@ const findKubeletServingCsrError: Check = (request, usages) => {
   if (!isInNodesGroup(request)) return OTHER_GROUP;
   if (!request.names.some(({ kind }) => kind === 'dns' || kind === 'address'))
     return 'DNS or IP subjectAltName is required';
-  const why = findForbiddenName(request, ['dns', 'address']) ?? kubeletUsages(usages, 'server auth');
-  return why ?? (request.commonName.startsWith(NODE_USER_PREFIX) ? undefined : OTHER_NAME);
+  const problem = findForbiddenName(request, ['dns', 'address']) ?? kubeletUsages(usages, 'server auth');
+  return problem ?? (request.commonName.startsWith(NODE_USER_PREFIX) ? undefined : OTHER_NAME);
 };
 
 const SIGNERS = new Map<string, Check>([

@@ -27,10 +27,10 @@ export function compileTyped(
 ): Compiled {
   const compiled = compileExpression(text, variables, objectTypes);
   if ('errors' in compiled) {
-    const { errors: why } = compiled;
+    const { errors: reason } = compiled;
     // Kubernetes reports a constant that fails to evaluate as an internal error, not as a compilation error.
-    const isInternal = !why.startsWith('ERROR: ');
-    return { error: `${isInternal ? 'program instantiation' : 'compilation'} failed: ${why}`, isInternal };
+    const isInternal = !reason.startsWith('ERROR: ');
+    return { error: `${isInternal ? 'program instantiation' : 'compilation'} failed: ${reason}`, isInternal };
   }
   const { type } = compiled.expression;
   if (results.length === 0 || results.some((wanted) => sameType(wanted, type))) return compiled;

@@ -58,8 +58,8 @@ function checkParamKind(errors: Errors, path: Path, { apiVersion = '', kind = ''
   if (!kind) return void errors.push(required(path.child('kind')));
   const messages = dns1035Label(kind.toLowerCase());
   if (messages.length === 0) return;
-  const why = `may have mixed case, but should otherwise match: ${messages.join(',')}`;
-  errors.push(invalid(path.child('kind'), kind, why));
+  const reason = `may have mixed case, but should otherwise match: ${messages.join(',')}`;
+  errors.push(invalid(path.child('kind'), kind, reason));
 }
 
 /** Validates the part of the spec before the match conditions. Defaults must have been applied. */

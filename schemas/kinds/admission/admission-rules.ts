@@ -50,8 +50,8 @@ function checkResources(errors: Errors, path: Path, resources: readonly string[]
   }
   const lastWhole = resources.findLast((text) => text !== '' && !text.includes('/'));
   if (resources.includes('*') && lastWhole !== '*') {
-    const why = "if '*' is present, must not specify other resources without subresources";
-    errors.push(invalid(path, resources, why));
+    const reason = "if '*' is present, must not specify other resources without subresources";
+    errors.push(invalid(path, resources, reason));
   }
 }
 

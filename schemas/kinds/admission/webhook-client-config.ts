@@ -32,15 +32,15 @@ function checkPath(errors: Errors, path: Path, text: string): void {
   const segments = text.slice(1).replace(/\/$/, '').split('/');
   segments.forEach((segment, i) => {
     if (segment === '') errors.push(invalid(path, text, `segment[${i}] may not be empty`));
-    else for (const why of dns1123Subdomain(segment)) errors.push(invalid(path, text, `segment[${i}]: ${why}`));
+    else for (const reason of dns1123Subdomain(segment)) errors.push(invalid(path, text, `segment[${i}]: ${reason}`));
   });
 }
 
 function checkService(errors: Errors, path: Path, { name, namespace, port = 443, path: route = '' }: Service): void {
   if (!name) errors.push(required(path.child('name')));
   if (!namespace) errors.push(required(path.child('namespace')));
-  const whyNot = portNumber(port);
-  if (whyNot.length > 0) errors.push(invalid(path.child('port'), port, `port is not valid: ${whyNot.join(', ')}`));
+  const reason = portNumber(port);
+  if (reason.length > 0) errors.push(invalid(path.child('port'), port, `port is not valid: ${reason.join(', ')}`));
   checkPath(errors, path.child('path'), route);
 }
 

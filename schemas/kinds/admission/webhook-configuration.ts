@@ -76,8 +76,8 @@ function checkWebhook(errors: Errors, path: Path, webhook: Webhook): void {
   checkOneOf(errors, path, 'matchPolicy', webhook.matchPolicy, MATCH_POLICIES);
   checkSideEffects(errors, path.child('sideEffects'), webhook.sideEffects);
   if (timeoutSeconds !== undefined && (timeoutSeconds > TIMEOUT_SECONDS_MAX || timeoutSeconds < 1)) {
-    const why = `the timeout value must be between 1 and ${TIMEOUT_SECONDS_MAX} seconds`;
-    errors.push(invalid(path.child('timeoutSeconds'), timeoutSeconds, why));
+    const reason = `the timeout value must be between 1 and ${TIMEOUT_SECONDS_MAX} seconds`;
+    errors.push(invalid(path.child('timeoutSeconds'), timeoutSeconds, reason));
   }
   for (const field of ['namespaceSelector', 'objectSelector'] as const) {
     errors.push(...validateLabelSelector(webhook[field] as never, String(path.child(field))));

@@ -62,8 +62,8 @@ function checkRollingUpdate(
 function checkStrategy(errors: Errors, { type, rollingUpdate }: Input<IDeploymentStrategy>): void {
   if (type === 'Recreate') {
     if (!rollingUpdate) return;
-    const why = "may not be specified when strategy `type` is 'Recreate'";
-    errors.push(forbidden(STRATEGY.child('rollingUpdate'), why));
+    const reason = "may not be specified when strategy `type` is 'Recreate'";
+    errors.push(forbidden(STRATEGY.child('rollingUpdate'), reason));
   } else if (type !== 'RollingUpdate') {
     errors.push(notSupported(STRATEGY.child('type'), type, ['Recreate', 'RollingUpdate']));
   } else if (!rollingUpdate) {
@@ -83,8 +83,8 @@ function validate(deployment: DeploymentInput): FieldError[] {
   checkNotNegative(errors, SPEC, 'revisionHistoryLimit', spec.revisionHistoryLimit);
   checkNotNegative(errors, SPEC, 'progressDeadlineSeconds', spec.progressDeadlineSeconds);
   if (spec.progressDeadlineSeconds !== undefined && spec.progressDeadlineSeconds <= (spec.minReadySeconds ?? 0)) {
-    const why = 'must be greater than minReadySeconds';
-    errors.push(invalid(SPEC.child('progressDeadlineSeconds'), spec.progressDeadlineSeconds, why));
+    const reason = 'must be greater than minReadySeconds';
+    errors.push(invalid(SPEC.child('progressDeadlineSeconds'), spec.progressDeadlineSeconds, reason));
   }
   return errors;
 }

@@ -30,8 +30,8 @@ function checkStrategy(errors: Errors, strategy: Input<IStatefulSetUpdateStrateg
   const at = STRATEGY.child('rollingUpdate');
   if (!type) errors.push(required(STRATEGY));
   else if (type === 'OnDelete') {
-    const why = "only allowed for updateStrategy 'RollingUpdate'";
-    if (rollingUpdate) errors.push(invalid(at, asGoStruct(rollingUpdate, ROLLING_UPDATE), why));
+    const reason = "only allowed for updateStrategy 'RollingUpdate'";
+    if (rollingUpdate) errors.push(invalid(at, asGoStruct(rollingUpdate, ROLLING_UPDATE), reason));
   } else if (type !== 'RollingUpdate') {
     errors.push(invalid(STRATEGY, asGoStruct(strategy, STRATEGY_TYPE), "must be 'RollingUpdate' or 'OnDelete'"));
   } else if (rollingUpdate) {

@@ -49,8 +49,8 @@ function validate({ metadata, spec }: DefaultedObject<IHorizontalPodAutoscaler>)
   const metrics = spec.metrics ?? [];
   checkMetrics(errors, SPEC.child('metrics'), metrics);
   if (spec.minReplicas === 0 && !metrics.some(({ type }) => type === 'Object' || type === 'External')) {
-    const why = 'must specify at least one Object or External metric to support scaling to zero replicas';
-    errors.push(forbidden(SPEC.child('metrics'), why));
+    const reason = 'must specify at least one Object or External metric to support scaling to zero replicas';
+    errors.push(forbidden(SPEC.child('metrics'), reason));
   }
   if (spec.behavior) checkBehavior(errors, SPEC.child('behavior'), spec.behavior);
   return errors;

@@ -14,8 +14,8 @@ import { checkLabel, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { checkContainerResourceName } from '../resource-names.js';
 
-function checkSegment(errors: Errors, path: Path, value: string | undefined, whyRequired = ''): void {
-  if (!value) errors.push(required(path, whyRequired));
+function checkSegment(errors: Errors, path: Path, value: string | undefined, requiredReason = ''): void {
+  if (!value) errors.push(required(path, requiredReason));
   else pushInvalid(errors, path, value, pathSegment(value));
 }
 
@@ -34,8 +34,8 @@ export function checkTarget(
   const { kind, name, apiVersion = '' } = reference;
   checkSegment(errors, path.child('kind'), kind);
   checkSegment(errors, path.child('name'), name);
-  const why = findApiVersionError(apiVersion, needsGroup);
-  if (why) errors.push(invalid(path.child('apiVersion'), apiVersion, why));
+  const problem = findApiVersionError(apiVersion, needsGroup);
+  if (problem) errors.push(invalid(path.child('apiVersion'), apiVersion, problem));
 }
 
 const isPositive = (quantity: string | number) => !findQuantityError(quantity) && milliOf(quantity) > 0;
@@ -79,11 +79,11 @@ const checkExternal: Source = (errors, path, source) => {
   const at = path.child('target');
   checkIdentified(errors, path, source);
   if (value === undefined && averageValue === undefined) {
-    const why = 'must set either a target value for metric or a per-pod target';
-    errors.push(required(at.child('averageValue'), why));
+    const reason = 'must set either a target value for metric or a per-pod target';
+    errors.push(required(at.child('averageValue'), reason));
   } else if (value !== undefined && averageValue !== undefined) {
-    const why = 'may not set both a target value for metric and a per-pod target';
-    errors.push(forbidden(at.child('value'), why));
+    const reason = 'may not set both a target value for metric and a per-pod target';
+    errors.push(forbidden(at.child('value'), reason));
   }
 };
 
@@ -97,11 +97,11 @@ function checkResourceTarget(errors: Errors, path: Path, target: Input<IMetricTa
   const { averageUtilization, averageValue } = target;
   checkValue(errors, path, target);
   if (averageUtilization === undefined && averageValue === undefined) {
-    const why = 'must set either a target raw value or a target utilization';
-    errors.push(required(path.child('averageUtilization'), why));
+    const reason = 'must set either a target raw value or a target utilization';
+    errors.push(required(path.child('averageUtilization'), reason));
   } else if (averageUtilization !== undefined && averageValue !== undefined) {
-    const why = 'may not set both a target raw value and a target utilization';
-    errors.push(forbidden(path.child('averageValue'), why));
+    const reason = 'may not set both a target raw value and a target utilization';
+    errors.push(forbidden(path.child('averageValue'), reason));
   }
 }
 

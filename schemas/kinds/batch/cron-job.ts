@@ -39,14 +39,14 @@ function applyDefaults(object: InputObject<ICronJob>): void {
 }
 
 function checkSchedule(errors: Errors, { schedule, timeZone }: Input<ICronJobSpec>): void {
-  const why = schedule && findScheduleError(schedule);
+  const reason = schedule && findScheduleError(schedule);
   if (!schedule) errors.push(required(SCHEDULE));
-  if (why) errors.push(ratcheted(invalid(SCHEDULE, schedule, why)));
+  if (reason) errors.push(ratcheted(invalid(SCHEDULE, schedule, reason)));
   if (schedule?.includes('TZ')) {
     errors.push(invalid(SCHEDULE, schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead'));
   }
-  const whyNoZone = timeZone === undefined ? undefined : findTimeZoneError(timeZone);
-  if (whyNoZone) errors.push(ratcheted(invalid(SPEC.child('timeZone'), timeZone, whyNoZone)));
+  const zoneProblem = timeZone === undefined ? undefined : findTimeZoneError(timeZone);
+  if (zoneProblem) errors.push(ratcheted(invalid(SPEC.child('timeZone'), timeZone, zoneProblem)));
 }
 
 /** The template must not have a selector, because one is generated for each Job. */

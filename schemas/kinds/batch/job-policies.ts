@@ -48,8 +48,8 @@ function checkExitCodes(
   const at = path.child('values');
   checkChoice(errors, path.child('operator'), operator, OPERATORS);
   if (containerName !== undefined && !containers.includes(containerName)) {
-    const why = 'must be one of the container or initContainer names in the pod template';
-    errors.push(invalid(path.child('containerName'), containerName, why));
+    const reason = 'must be one of the container or initContainer names in the pod template';
+    errors.push(invalid(path.child('containerName'), containerName, reason));
   }
   if (values.length === 0) errors.push(invalid(at, onExitCodes.values, 'at least one value is required'));
   else if (values.length > EXIT_CODES_MAX) errors.push(tooMany(at, values.length, EXIT_CODES_MAX));
@@ -127,11 +127,11 @@ function checkSuccessRule(errors: Errors, path: Path, rule: Input<ISuccessPolicy
   }
   if (count === undefined) return;
   const at = path.child('succeededCount');
-  const why = (max: number, what: string) => `must be less than or equal to ${max} (the number of ${what})`;
+  const reason = (max: number, what: string) => `must be less than or equal to ${max} (the number of ${what})`;
   checkNotNegative(errors, path, 'succeededCount', count);
-  if (count > completions) errors.push(invalid(at, count, why(completions, 'specified completions')));
+  if (count > completions) errors.push(invalid(at, count, reason(completions, 'specified completions')));
   if (indexes !== undefined && count > named) {
-    errors.push(invalid(at, count, why(named, 'indexes in the specified succeededIndexes field')));
+    errors.push(invalid(at, count, reason(named, 'indexes in the specified succeededIndexes field')));
   }
 }
 

@@ -65,15 +65,15 @@ function checkManagedBy(errors: Errors, path: Path, managedBy: string): void {
 }
 
 function checkManyCompletions(errors: Errors, path: Path, { parallelism, maxFailedIndexes }: Input<IJobSpec>): void {
-  const why = `must be less than or equal to ${HIGH_COMPLETIONS_MAX} when completions are above ${COMPLETIONS_SOFT_MAX} and used with backoff limit per index`;
+  const reason = `must be less than or equal to ${HIGH_COMPLETIONS_MAX} when completions are above ${COMPLETIONS_SOFT_MAX} and used with backoff limit per index`;
   const failedAt = path.child('maxFailedIndexes');
   if (maxFailedIndexes === undefined) {
     errors.push(required(failedAt, `must be specified when completions is above ${COMPLETIONS_SOFT_MAX}`));
   }
   if (parallelism !== undefined && parallelism > HIGH_COMPLETIONS_MAX)
-    errors.push(invalid(path.child('parallelism'), parallelism, why));
+    errors.push(invalid(path.child('parallelism'), parallelism, reason));
   if (maxFailedIndexes !== undefined && maxFailedIndexes > HIGH_COMPLETIONS_MAX)
-    errors.push(invalid(failedAt, maxFailedIndexes, why));
+    errors.push(invalid(failedAt, maxFailedIndexes, reason));
 }
 
 function checkIndexed(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
@@ -81,8 +81,8 @@ function checkIndexed(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   const failedAt = path.child('maxFailedIndexes');
   if (completions === undefined) errors.push(required(path.child('completions'), 'when completion mode is Indexed'));
   if (parallelism !== undefined && parallelism > INDEXES_MAX) {
-    const why = `must be less than or equal to ${INDEXES_MAX} when completion mode is Indexed`;
-    errors.push(invalid(path.child('parallelism'), parallelism, why));
+    const reason = `must be less than or equal to ${INDEXES_MAX} when completion mode is Indexed`;
+    errors.push(invalid(path.child('parallelism'), parallelism, reason));
   }
   if (completions !== undefined && maxFailedIndexes !== undefined && maxFailedIndexes > completions) {
     errors.push(invalid(failedAt, maxFailedIndexes, 'must be less than or equal to completions'));

@@ -16,8 +16,8 @@ import { STATUS } from '../pod/pod-path.js';
 const COUNTS = ['active', 'succeeded', 'failed', 'ready', 'terminating'] as const;
 const CONDITIONS = STATUS.child('conditions');
 
-function refuse(errors: Errors, isWrong: boolean, why: string): void {
-  if (isWrong) errors.push(invalidTogether(CONDITIONS, why));
+function refuse(errors: Errors, isWrong: boolean, reason: string): void {
+  if (isWrong) errors.push(invalidTogether(CONDITIONS, reason));
 }
 
 function checkUncounted(errors: Errors, { succeeded = [], failed = [] }: Input<IUncountedTerminatedPods>): void {
@@ -119,8 +119,8 @@ function checkTimesUnchanged(errors: Errors, { now, before }: JobStatusChange): 
   }
   const isResuming = before.is('Suspended') && conditionOf(conditions, 'Suspended')?.status === 'False';
   if (!startedBefore || startTime === startedBefore || isResuming || now.spec.suspend) return;
-  const why = 'field is immutable for unsuspended job once set';
-  errors.push(invalid(STATUS.child('startTime'), startTime ?? null, why));
+  const reason = 'field is immutable for unsuspended job once set';
+  errors.push(invalid(STATUS.child('startTime'), startTime ?? null, reason));
 }
 
 /** Terminal conditions, counters and timestamps cannot be reverted. */

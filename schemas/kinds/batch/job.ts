@@ -65,9 +65,9 @@ function checkGenerated(errors: Errors, object: JobInput): void {
   const expected = ownLabels(object);
   const labels = template?.metadata?.labels ?? {};
   for (const [key, value] of Object.entries(expected)) {
-    const why = `must be '${value}'`;
-    if (!Object.hasOwn(labels, key)) errors.push(required(LABELS.key(key), why));
-    else if (labels[key] !== value) errors.push(invalid(LABELS.key(key), labels, why));
+    const reason = `must be '${value}'`;
+    if (!Object.hasOwn(labels, key)) errors.push(required(LABELS.key(key), reason));
+    else if (labels[key] !== value) errors.push(invalid(LABELS.key(key), labels, reason));
   }
   if (validateLabelSelector(selector, '').length === 0 && !matchesSelector(selector, expected)) {
     errors.push(invalid(SELECTOR, printableSelector(selector), '`selector` not auto-generated'));
@@ -79,8 +79,8 @@ function checkHostnames(errors: Errors, { metadata: { name }, spec }: JobInput):
   if (spec.completionMode !== 'Indexed' || spec.completions === undefined || spec.completions <= 0) return;
   const last = `${name}-${spec.completions - 1}`;
   if (dns1123Label(last).length === 0) return;
-  const why = `will not able to create pod with invalid DNS label: ${last}`;
-  errors.push(invalid(METADATA.child('name'), name, why));
+  const reason = `will not able to create pod with invalid DNS label: ${last}`;
+  errors.push(invalid(METADATA.child('name'), name, reason));
 }
 
 function validate(object: JobInput): FieldError[] {
@@ -113,8 +113,8 @@ function validateChange(next: JobInput, previous: JobInput): FieldError[] {
   const [after, before] = [next.spec, previous.spec];
   if (after.completionMode !== 'Indexed') checkUnchanged(errors, after, before, 'completions');
   else if (after.completions !== before.completions && after.completions !== after.parallelism) {
-    const why = 'can only be modified in tandem with spec.parallelism';
-    if (after.completions !== undefined) errors.push(invalid(SPEC.child('completions'), after.completions, why));
+    const reason = 'can only be modified in tandem with spec.parallelism';
+    if (after.completions !== undefined) errors.push(invalid(SPEC.child('completions'), after.completions, reason));
   }
   checkUnchanged(errors, after, before, 'selector');
   checkJobTemplateUpdate(errors, SPEC, next, previous);

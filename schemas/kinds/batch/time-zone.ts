@@ -16,6 +16,6 @@ export function findTimeZoneError(name: string): string | undefined {
  * `europe/berlin`, and those CronJobs must keep running.
  */
 export function findStoredTimeZoneError(name: string): string | undefined {
-  const why = findTimeZoneError(name);
-  return why !== undefined && /^[a-z]/i.test(name) && hasOffsets(name) ? undefined : why;
+  const problem = findTimeZoneError(name);
+  return problem !== undefined && /^[a-z]/i.test(name) && hasOffsets(name) ? undefined : problem;
 }

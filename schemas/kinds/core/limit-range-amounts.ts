@@ -40,8 +40,8 @@ function checkOrder(errors: Errors, path: Path, item: Input<ILimitRangeItem>, na
     const [low, high] = [item[less.list]?.[name], item[more.list]?.[name]];
     if (low === undefined || high === undefined || compareQuantities(low, high) <= 0) continue;
     const [lowText, highText] = [canonicalQuantity(low), canonicalQuantity(high)];
-    const why = `${less.called} ${lowText} is greater than ${more.called} ${highText}`;
-    errors.push(invalid(path.child(at).key(name), item[shown]?.[name], why));
+    const reason = `${less.called} ${lowText} is greater than ${more.called} ${highText}`;
+    errors.push(invalid(path.child(at).key(name), item[shown]?.[name], reason));
   }
 }
 
@@ -65,8 +65,8 @@ function checkSame(errors: Errors, path: Path, item: Input<ILimitRangeItem>, nam
   if (isOvercommittable(name) || limit === undefined || request === undefined) return;
   if (compareQuantities(limit, request) === 0) return;
   const [limitText, requestText] = [canonicalQuantity(limit), canonicalQuantity(request)];
-  const why = `default value ${limitText} must equal to defaultRequest value ${requestText} in ${name}`;
-  errors.push(invalid(path.child('defaultRequest').key(name), request, why));
+  const reason = `default value ${limitText} must equal to defaultRequest value ${requestText} in ${name}`;
+  errors.push(invalid(path.child('defaultRequest').key(name), request, reason));
 }
 
 /** `path` is that of the item. */

@@ -64,8 +64,8 @@ function checkLimit(errors: Errors, path: Path, item: Input<ILimitRangeItem>): v
     }
   }
   if (type === 'PersistentVolumeClaim' && min?.storage === undefined && max?.storage === undefined) {
-    const why = 'either minimum or maximum storage value is required, but neither was provided';
-    errors.push(required(path.child('limits'), why));
+    const reason = 'either minimum or maximum storage value is required, but neither was provided';
+    errors.push(required(path.child('limits'), reason));
   }
   checkNames(errors, path, item, 'maxLimitRequestRatio');
   checkAmounts(errors, path, item);

@@ -30,7 +30,7 @@ function applyDefaults(node: Node): void {
 
 function validatePodCidrs(errors: FieldError[], podCIDRs: readonly string[]): void {
   for (const [index, cidr] of podCIDRs.entries()) {
-    for (const why of looseCidr(cidr)) errors.push(ratcheted(invalid(`spec.podCIDRs[${index}]`, cidr, why)));
+    for (const reason of looseCidr(cidr)) errors.push(ratcheted(invalid(`spec.podCIDRs[${index}]`, cidr, reason)));
   }
   const families = new Set(podCIDRs.map(familyOf));
   if (podCIDRs.length > 2 || (podCIDRs.length === 2 && families.size !== 2)) {

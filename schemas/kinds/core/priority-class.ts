@@ -27,9 +27,9 @@ function validate(priorityClass: PriorityClass): FieldError[] {
   const { metadata, value, preemptionPolicy } = priorityClass;
   const errors = validateObjectMeta(metadata, RULES);
   if (metadata.name?.startsWith(SYSTEM_PREFIX)) {
-    const why = findSystemClassError(priorityClass);
-    const rule = `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${why}`;
-    if (why) errors.push(forbidden('metadata.name', rule));
+    const problem = findSystemClassError(priorityClass);
+    const rule = `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${problem}`;
+    if (problem) errors.push(forbidden('metadata.name', rule));
   } else if ((value ?? 0) > USER_PRIORITY_MAX) {
     errors.push(forbidden('value', `maximum allowed value of a user defined priority is ${USER_PRIORITY_MAX}`));
   }

@@ -48,16 +48,16 @@ function checkExpression(
 ): void {
   const at = path.child('operator');
   if (PLAIN.includes(scopeName) && operator !== 'Exists') {
-    const why =
+    const reason =
       "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
-    errors.push(invalid(at, operator, why));
+    errors.push(invalid(at, operator, reason));
   }
   if (operator === 'In' || operator === 'NotIn') {
-    const why = "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector";
-    if (values.length === 0) errors.push(required(path.child('values'), why));
+    const reason = "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector";
+    if (values.length === 0) errors.push(required(path.child('values'), reason));
   } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-    const why = "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector";
-    if (values.length > 0) errors.push(invalid(path.child('values'), values, why));
+    const reason = "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector";
+    if (values.length > 0) errors.push(invalid(path.child('values'), values, reason));
   } else errors.push(invalid(at, operator, 'not a valid selector operator'));
 }
 

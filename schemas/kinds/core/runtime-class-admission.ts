@@ -15,8 +15,8 @@ type ResourceList = Readonly<Record<string, string | number>>;
  * nested objects. Idempotent. Throws ForbiddenError.
  */
 export function admitRuntimeClass({ metadata, spec }: Pod, runtimeClass: RuntimeClass | undefined): void {
-  const forbid = (why: string): never => {
-    throw new ForbiddenError({ group: '', resource: 'pods', name: metadata.name ?? '' }, why);
+  const forbid = (reason: string): never => {
+    throw new ForbiddenError({ group: '', resource: 'pods', name: metadata.name ?? '' }, reason);
   };
   const name = spec.runtimeClassName;
   if (name !== undefined && !runtimeClass) forbid(`pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);

@@ -37,8 +37,8 @@ function checkStep(errors: Errors, path: Path, value: Quantity, { min, step }: I
 function checkRange(errors: Errors, path: Path, range: ICapacityRequestPolicyRange, initial: Quantity, all: Quantity) {
   const { min, max, step } = range;
   if (min === undefined) return void errors.push(required(path.child('min'), 'required when validRange is defined'));
-  const refuse = (field: string, value: Quantity, why: string) =>
-    errors.push(invalid(path.child(field), String(value), why));
+  const refuse = (field: string, value: Quantity, reason: string) =>
+    errors.push(invalid(path.child(field), String(value), reason));
   if (isAbove(min, all)) refuse('min', min, `min is larger than capacity value: ${all}`);
   if (isAbove(min, initial)) refuse('min', initial, `default is less than min: ${min}`);
   if (max !== undefined) {
@@ -56,8 +56,9 @@ function checkRange(errors: Errors, path: Path, range: ICapacityRequestPolicyRan
 function checkPolicy(errors: Errors, path: Path, policy: ICapacityRequestPolicy, all: Quantity): void {
   const { validValues = [], validRange, default: initial } = policy;
   if (validValues.length > 0 && validRange) {
-    const why = 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
-    return void errors.push(forbidden(path, why));
+    const reason =
+      'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
+    return void errors.push(forbidden(path, reason));
   }
   if (validValues.length === 0 && !validRange) return;
   const field = validRange ? 'validRange' : 'validValues';

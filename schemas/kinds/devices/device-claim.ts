@@ -32,10 +32,10 @@ const ONE_OF = 'exactly one of `exactly` or `firstAvailable` is required';
 const BAD_REFERENCE =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-function defaultRequestDetails(wish: RequestDetails): void {
-  wish.allocationMode ??= 'ExactCount';
-  if (wish.allocationMode === 'ExactCount') wish.count ||= 1;
-  for (const toleration of wish.tolerations ?? []) toleration.operator ||= 'Equal';
+function defaultRequestDetails(request: RequestDetails): void {
+  request.allocationMode ??= 'ExactCount';
+  if (request.allocationMode === 'ExactCount') request.count ||= 1;
+  for (const toleration of request.tolerations ?? []) toleration.operator ||= 'Equal';
 }
 
 /** Applies the defaults in place. */
@@ -61,13 +61,13 @@ function checkCount(
   }
 }
 
-function checkRequestDetails(errors: Errors, path: Path, wish: RequestDetails): void {
-  const { deviceClassName } = wish;
+function checkRequestDetails(errors: Errors, path: Path, request: RequestDetails): void {
+  const { deviceClassName } = request;
   if (deviceClassName) checkSubdomain(errors, path, 'deviceClassName', deviceClassName);
   else errors.push(required(path.child('deviceClassName')));
-  checkSelectors(errors, path.child('selectors'), wish.selectors);
-  checkCount(errors, path, wish);
-  checkDeviceTolerations(errors, path.child('tolerations'), wish.tolerations);
+  checkSelectors(errors, path.child('selectors'), request.selectors);
+  checkCount(errors, path, request);
+  checkDeviceTolerations(errors, path.child('tolerations'), request.tolerations);
 }
 
 function checkRequest(
@@ -121,13 +121,13 @@ function checkConstraint(errors: Errors, path: Path, constraint: IDeviceConstrai
   const field = constraint.matchAttribute === undefined ? 'distinctAttribute' : 'matchAttribute';
   const attribute = constraint[field];
   if (attribute === undefined) {
-    const why = 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set';
-    return void errors.push(required(path, why));
+    const reason = 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set';
+    return void errors.push(required(path, reason));
   }
   checkDeviceKey(errors, path.child(field), attribute);
   if (attribute.includes('/')) return;
-  const why = 'a fully qualified name must be a domain and a name separated by a slash';
-  errors.push(invalid(path.child(field), attribute, why));
+  const reason = 'a fully qualified name must be a domain and a name separated by a slash';
+  errors.push(invalid(path.child(field), attribute, reason));
 }
 
 /** Defaults must have been applied. `path` is that of the claim's `devices`. */

@@ -29,10 +29,10 @@ const ONE_NODE_SELECTION = `exactly one of \`nodeName\`, \`nodeSelector\`, or \`
 export function checkNodeSelectionFields(
   errors: Errors,
   path: Path,
-  places: NodeSelection,
+  selection: NodeSelection,
   whenEmpty: string,
 ): string[] {
-  const { nodeName, nodeSelector, allNodes } = places;
+  const { nodeName, nodeSelector, allNodes } = selection;
   const found: string[] = [];
   if (nodeName !== undefined) {
     if (nodeName) found.push('`nodeName`');
@@ -54,8 +54,8 @@ function checkDeviceNodeSelection(errors: Errors, path: Path, device: IDevice, i
   const { nodeName, nodeSelector, allNodes } = device;
   if (!isPerDevice) {
     if (nodeName === undefined && nodeSelector === undefined && allNodes === undefined) return;
-    const why = `\`nodeName\`, \`nodeSelector\` and \`allNodes\` can only be set if \`perDeviceNodeSelection\` ${PER_DEVICE}`;
-    return void errors.push(invalid(path, undefined, why));
+    const reason = `\`nodeName\`, \`nodeSelector\` and \`allNodes\` can only be set if \`perDeviceNodeSelection\` ${PER_DEVICE}`;
+    return void errors.push(invalid(path, undefined, reason));
   }
   const found = checkNodeSelectionFields(errors, path, device, 'must not be empty');
   if (found.length === 0) errors.push(required(path, ONE_NODE_SELECTION));
@@ -107,8 +107,8 @@ export function checkCounterSet(
 function checkEntries(errors: Errors, path: Path, { attributes = {}, capacity = {}, ...device }: IDevice): void {
   const count = Object.keys(attributes).length + Object.keys(capacity).length;
   if (count > ENTRIES_MAX) {
-    const why = `the total number of attributes and capacities must not exceed ${ENTRIES_MAX}`;
-    return void errors.push(invalid(path, count, why));
+    const reason = `the total number of attributes and capacities must not exceed ${ENTRIES_MAX}`;
+    return void errors.push(invalid(path, count, reason));
   }
   for (const [key, attribute] of Object.entries(attributes)) {
     checkDeviceKey(errors, path.child('attributes'), key);

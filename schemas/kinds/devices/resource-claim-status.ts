@@ -69,7 +69,7 @@ function checkNetwork(errors: Errors, path: Path, data: INetworkDeviceData): voi
     errors.push(tooLong(path.child('hardwareAddress'), '', HARDWARE_ADDRESS_BYTES_MAX));
   }
   const checkAddress = (address: string, at: Path) => {
-    for (const why of interfaceAddress(address)) errors.push(ratcheted(invalid(at, address, why)));
+    for (const reason of interfaceAddress(address)) errors.push(ratcheted(invalid(at, address, reason)));
   };
   checkList(errors, path.child('ips'), ips, ADDRESSES_MAX, checkAddress, itself);
 }
@@ -98,13 +98,13 @@ function checkResult(errors: Errors, path: Path, result: IDeviceRequestAllocatio
 function checkAllocation(errors: Errors, path: Path, allocation: IAllocationResult, names: RequestNames): void {
   const { devices = {}, nodeSelector } = allocation;
   const at = path.child('devices');
-  checkList(errors, at.child('results'), devices.results, CLAIM_ITEMS_MAX, (result, place) => {
-    checkResult(errors, place, result, names);
+  checkList(errors, at.child('results'), devices.results, CLAIM_ITEMS_MAX, (result, itemPath) => {
+    checkResult(errors, itemPath, result, names);
   });
-  const checkConfig = (config: IDeviceAllocationConfiguration, place: Path) => {
-    checkEnum(errors, place, 'source', config.source, ['FromClaim', 'FromClass']);
-    checkRequestReferences(errors, place.child('requests'), config.requests, names);
-    checkDeviceConfig(errors, place, config);
+  const checkConfig = (config: IDeviceAllocationConfiguration, itemPath: Path) => {
+    checkEnum(errors, itemPath, 'source', config.source, ['FromClaim', 'FromClass']);
+    checkRequestReferences(errors, itemPath.child('requests'), config.requests, names);
+    checkDeviceConfig(errors, itemPath, config);
   };
   // The list has the configurations of both the class and the claim.
   checkList(errors, at.child('config'), devices.config, 2 * CLAIM_ITEMS_MAX, checkConfig);
@@ -120,8 +120,8 @@ function checkReservations(errors: Errors, next: Claim, previous: Claim): void {
   } else if (next.metadata.deletionTimestamp) {
     const before = previous.status?.reservedFor ?? [];
     if (reservedFor.every((consumer) => before.some((other) => deepEqual(consumer, other)))) return;
-    const why = 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set';
-    errors.push(forbidden(path, why));
+    const reason = 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set';
+    errors.push(forbidden(path, reason));
   }
 }
 

@@ -58,8 +58,8 @@ function checkLocal(errors: Errors, { caBundle = '', insecureSkipTLSVerify }: Pa
     errors.push(invalid(SPEC.child('caBundle'), size, 'local APIServices may not have a caBundle'));
   }
   if (insecureSkipTLSVerify) {
-    const why = 'local APIServices may not have insecureSkipTLSVerify';
-    errors.push(invalid(SPEC.child('insecureSkipTLSVerify'), true, why));
+    const reason = 'local APIServices may not have insecureSkipTLSVerify';
+    errors.push(invalid(SPEC.child('insecureSkipTLSVerify'), true, reason));
   }
 }
 
@@ -68,8 +68,8 @@ function checkService(errors: Errors, spec: Partial<IAPIServiceSpec>): void {
   const path = SPEC.child('service');
   if (!namespace) errors.push(required(path.child('namespace')));
   if (!name) errors.push(required(path.child('name')));
-  const whyNot = portNumber(port);
-  if (whyNot.length > 0) errors.push(invalid(path.child('port'), port, `port is not valid: ${whyNot.join(', ')}`));
+  const reason = portNumber(port);
+  if (reason.length > 0) errors.push(invalid(path.child('port'), port, `port is not valid: ${reason.join(', ')}`));
   if (spec.insecureSkipTLSVerify && spec.caBundle) {
     errors.push(invalid(SPEC.child('insecureSkipTLSVerify'), true, 'may not be true if caBundle is present'));
   }

@@ -73,15 +73,15 @@ function checkResourceRule(errors: FieldError[], rule: Partial<ResourceRule>, pa
   checkAlone(errors, resources, `${path}.resources`, 'resources');
   const at = `${path}.namespaces`;
   if (namespaces.length === 0 && !clusterScope) {
-    const why = 'resource rules that are not cluster scoped must supply at least one namespace';
-    errors.push(required(at, why));
+    const reason = 'resource rules that are not cluster scoped must supply at least one namespace';
+    errors.push(required(at, reason));
   } else if (isAny(namespaces)) {
     checkAlone(errors, namespaces, at, 'namespaces');
   } else {
     for (const [i, namespace] of namespaces.entries()) {
       for (const message of dns1123Label(namespace)) {
-        const why = `each member of this list must be '*' or a DNS-1123 label; ${message}`;
-        errors.push(invalid(`${at}[${i}]`, namespace, why));
+        const reason = `each member of this list must be '*' or a DNS-1123 label; ${message}`;
+        errors.push(invalid(`${at}[${i}]`, namespace, reason));
       }
     }
   }

@@ -24,10 +24,10 @@ const isMandatory = ({ kind, metadata }: KubeObject): boolean =>
 export function reconcileFlowControlObject(existing: KubeObject, expected: Expected): KubeObject {
   if (!existing.apiVersion.startsWith('flowcontrol.apiserver.k8s.io/')) return existing;
   const { metadata } = existing;
-  const said = BOOLEANS.get(metadata.annotations?.[AUTO_UPDATE]);
-  const isKept = isMandatory(existing) || (said ?? metadata.generation === 1);
+  const autoUpdate = BOOLEANS.get(metadata.annotations?.[AUTO_UPDATE]);
+  const isKept = isMandatory(existing) || (autoUpdate ?? metadata.generation === 1);
   const spec = isKept ? wantedSpec(existing, expected) : existing['spec'];
-  if (said === isKept && deepEqual(spec, existing['spec'])) return existing;
+  if (autoUpdate === isKept && deepEqual(spec, existing['spec'])) return existing;
   const annotations = { ...metadata.annotations, [AUTO_UPDATE]: String(isKept) };
   return { ...existing, metadata: { ...metadata, annotations }, spec };
 }

@@ -111,8 +111,8 @@ function validateCreate({ metadata, spec }: Ingress): FieldError[] {
   const annotation = metadata.annotations?.[CLASS_ANNOTATION];
   const name = spec?.ingressClassName;
   if (annotation === undefined || name === undefined || annotation === name) return [];
-  const why = 'must match `ingressClassName` when both are specified';
-  return [invalid(`annotations.${CLASS_ANNOTATION}`, annotation, why)];
+  const reason = 'must match `ingressClassName` when both are specified';
+  return [invalid(`annotations.${CLASS_ANNOTATION}`, annotation, reason)];
 }
 
 function warningsOf({ metadata, spec }: Ingress, previous: Ingress | undefined): string[] {

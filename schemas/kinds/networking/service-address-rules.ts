@@ -73,8 +73,8 @@ function checkAddressChange(errors: FieldError[], spec: ServiceSpec, old: Servic
   if (now.length === 0) errors.push(invalid(`${IPS}[0]`, now, 'primary clusterIP can not be unset'));
   else if (before.length > 0 && now[0] !== before[0]) errors.push(invalid(`${IPS}[0]`, now, ONCE_SET));
   if (now.length === 1 && before.length > 1 && spec.ipFamilyPolicy !== 'SingleStack') {
-    const why = "must be set to 'SingleStack' when releasing the secondary clusterIP";
-    errors.push(invalid(POLICY, spec.ipFamilyPolicy, why));
+    const reason = "must be set to 'SingleStack' when releasing the secondary clusterIP";
+    errors.push(invalid(POLICY, spec.ipFamilyPolicy, reason));
   }
 }
 
@@ -92,8 +92,8 @@ function checkFamilyChange(errors: FieldError[], spec: ServiceSpec, old: Service
     errors.push(invalid(path, spec.clusterIPs ?? [], ONCE_SET));
   }
   if (now.length === 1 && before.length > 1 && spec.ipFamilyPolicy !== 'SingleStack') {
-    const why = "must be set to 'SingleStack' when releasing the secondary ipFamily";
-    errors.push(invalid(POLICY, spec.ipFamilyPolicy, why));
+    const reason = "must be set to 'SingleStack' when releasing the secondary ipFamily";
+    errors.push(invalid(POLICY, spec.ipFamilyPolicy, reason));
   }
 }
 

@@ -48,8 +48,8 @@ export function checkServicePorts(errors: FieldError[], { ports = [] }: ServiceS
 export function checkRepeatedPorts(errors: FieldError[], { type, ports = [] }: ServiceSpec): void {
   if (type === 'ClusterIP') {
     for (const [i, { nodePort }] of ports.entries()) {
-      const why = "may not be used when `type` is 'ClusterIP'";
-      if (nodePort) errors.push(forbidden(`spec.ports[${i}].nodePort`, why));
+      const reason = "may not be used when `type` is 'ClusterIP'";
+      if (nodePort) errors.push(forbidden(`spec.ports[${i}].nodePort`, reason));
     }
   }
   const seen = new Set<string>();

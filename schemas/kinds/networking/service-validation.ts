@@ -33,8 +33,8 @@ const TOPOLOGY_MODE = 'service.kubernetes.io/topology-mode';
 function checkTopology(errors: FieldError[], { annotations = {} }: Service['metadata']): void {
   const [mode, hints] = [annotations[TOPOLOGY_MODE], annotations[TOPOLOGY_HINTS]];
   if (mode === undefined || hints === undefined || mode === hints) return;
-  const why = `must match annotations[${TOPOLOGY_HINTS}] when both are specified`;
-  errors.push(invalid(`metadata.annotations[${TOPOLOGY_MODE}]`, mode, why));
+  const reason = `must match annotations[${TOPOLOGY_HINTS}] when both are specified`;
+  errors.push(invalid(`metadata.annotations[${TOPOLOGY_MODE}]`, mode, reason));
 }
 
 function checkType(errors: FieldError[], spec: ServiceSpec): void {
@@ -77,7 +77,8 @@ function checkSourceRanges(errors: FieldError[], { metadata, spec = {} }: Servic
   if (type !== 'LoadBalancer') errors.push(forbidden(path, BALANCERS_ONLY));
   const list = isField ? ranges : annotation && trimSpace(annotation) ? annotation.split(',') : [];
   for (const [i, range] of list.map(trimSpace).entries()) {
-    for (const why of looseCidr(range)) errors.push(ratcheted(invalid(isField ? `${path}[${i}]` : path, range, why)));
+    for (const reason of looseCidr(range))
+      errors.push(ratcheted(invalid(isField ? `${path}[${i}]` : path, range, reason)));
   }
 }
 
@@ -103,8 +104,8 @@ function checkTraffic(errors: FieldError[], spec: ServiceSpec): void {
     if (healthPort) pushInvalid(errors, healthPath, healthPort, portNumber(healthPort));
     else errors.push(required(healthPath));
   } else if (healthPort) {
-    const why = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
-    errors.push(invalid(healthPath, healthPort, why));
+    const reason = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
+    errors.push(invalid(healthPath, healthPort, reason));
   }
   if (hasAddress(spec) || internal) oneOf(errors, 'spec.internalTrafficPolicy', internal, TRAFFIC_POLICIES);
   const { trafficDistribution } = spec;

@@ -126,8 +126,8 @@ function checkSidecar(errors: Errors, path: Path, container: Input<IContainer>, 
   }
   container.resizePolicy?.forEach(({ restartPolicy }, i) => {
     if (restartPolicy !== 'RestartContainer') return;
-    const why = "must not be set to 'RestartContainer' for non-sidecar initContainers";
-    errors.push(invalid(path.child('resizePolicy').index(i).child('restartPolicy'), restartPolicy, why));
+    const reason = "must not be set to 'RestartContainer' for non-sidecar initContainers";
+    errors.push(invalid(path.child('resizePolicy').index(i).child('restartPolicy'), restartPolicy, reason));
   });
 }
 

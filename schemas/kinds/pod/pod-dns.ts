@@ -14,7 +14,7 @@ const SEARCHES_MAX = 32;
 const SEARCH_CHARS_MAX = 2048;
 
 export function checkAddress(errors: Errors, path: Path, address = ''): void {
-  for (const why of looseIp(address)) errors.push(ratcheted(invalid(path, address, why)));
+  for (const reason of looseIp(address)) errors.push(ratcheted(invalid(path, address, reason)));
 }
 
 function checkSearches(errors: Errors, path: Path, searches: readonly string[]): void {
@@ -22,8 +22,8 @@ function checkSearches(errors: Errors, path: Path, searches: readonly string[]):
     errors.push(invalid(path, searches, `must not have more than ${SEARCHES_MAX} search paths`));
   }
   if (searches.join(' ').length > SEARCH_CHARS_MAX) {
-    const why = `must not have more than ${SEARCH_CHARS_MAX} characters (including spaces) in the search list`;
-    errors.push(invalid(path, searches, why));
+    const reason = `must not have more than ${SEARCH_CHARS_MAX} characters (including spaces) in the search list`;
+    errors.push(invalid(path, searches, reason));
   }
   searches.forEach((search, i) => {
     if (search === '.') return;
@@ -41,8 +41,8 @@ export function checkDns(
   if (dnsPolicy === 'None') {
     if (!config) return void errors.push(required(path, 'must provide `dnsConfig` when `dnsPolicy` is None'));
     if (!config.nameservers?.length) {
-      const why = 'must provide at least one DNS nameserver when `dnsPolicy` is None';
-      return void errors.push(required(path.child('nameservers'), why));
+      const reason = 'must provide at least one DNS nameserver when `dnsPolicy` is None';
+      return void errors.push(required(path.child('nameservers'), reason));
     }
   }
   if (!config) return;

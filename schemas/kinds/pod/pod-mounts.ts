@@ -116,8 +116,8 @@ export function checkVolumeDevices(errors: Errors, container: Path, owner: Input
     if (!name) errors.push(required(path.child('name')));
     if (names.has(name)) errors.push(invalid(path.child('name'), name, 'must be unique'));
     if (volume && !volume.persistentVolumeClaim && !volume.ephemeral) {
-      const why = 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode';
-      errors.push(invalid(path.child('name'), name, why));
+      const reason = 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode';
+      errors.push(invalid(path.child('name'), name, reason));
     }
     if (!volume) errors.push(notFound(path.child('name'), name));
     checkDevicePath(errors, path, device, paths);

@@ -21,8 +21,8 @@ function checkHttpGet(errors: Errors, path: Path, action: Input<IHTTPGetAction>)
 function checkSleep(errors: Errors, path: Path, action: Input<ISleepAction>, gracePeriod: number | undefined): void {
   const seconds: number = action.seconds ?? 0;
   if (gracePeriod === undefined || (seconds >= 0 && seconds <= gracePeriod)) return;
-  const why = `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`;
-  errors.push(invalid(path, seconds, why));
+  const reason = `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`;
+  errors.push(invalid(path, seconds, reason));
 }
 
 /** The actions of a probe and of a lifecycle hook. */

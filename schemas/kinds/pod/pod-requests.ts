@@ -63,8 +63,8 @@ export function podLimits(spec: PodSpec): Sum {
  * Returns the pod's total requests, including overhead. `defaults` has the amounts assumed for a container without a
  * request.
  */
-export function podRequests(spec: PodSpec, unsaid: Amounts = {}): Sum {
-  const total = aggregate(spec, ({ resources }) => ({ ...unsaid, ...amountsOf(resources?.requests) }));
+export function podRequests(spec: PodSpec, unspecified: Amounts = {}): Sum {
+  const total = aggregate(spec, ({ resources }) => ({ ...unspecified, ...amountsOf(resources?.requests) }));
   // Pod-level requests (KEP-2837) override the sum of the containers' requests.
   Object.assign(total, amountsOf(spec.resources?.requests));
   add(total, amountsOf(spec.overhead));

@@ -90,8 +90,8 @@ function checkInitContainer(errors: Errors, path: Path, next: Input<IContainer>,
     errors.push(forbidden(path, 'only cpu and memory resources for init or sidecar containers are mutable'));
   const restarts = next.resizePolicy?.some((one) => one.restartPolicy === 'RestartContainer');
   if (restarts && previous.restartPolicy !== 'Always' && !deepEqual(next, previous)) {
-    const why = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
-    errors.push(forbidden(path, why));
+    const reason = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
+    errors.push(forbidden(path, reason));
   }
 }
 

@@ -180,14 +180,14 @@ function checkConsistency(errors: Errors, path: Path, spec: Input<IPodSpec>): vo
   for (const [name, need] of Object.entries(aggregateContainers(spec, 'requests'))) {
     const granted = requests[name];
     if (granted === undefined || compareQuantities(need, granted) <= 0) continue;
-    const why = `must be greater than or equal to aggregate container requests of ${canonicalQuantity(need)}`;
-    errors.push(invalid(path.child('requests').key(name), canonicalQuantity(granted), why));
+    const reason = `must be greater than or equal to aggregate container requests of ${canonicalQuantity(need)}`;
+    errors.push(invalid(path.child('requests').key(name), canonicalQuantity(granted), reason));
   }
   for (const [name, sum] of Object.entries(aggregateContainers(spec, 'limits'))) {
     const granted = limits[name];
     if (!isHugePages(name) || granted === undefined || compareQuantities(sum, granted) <= 0) continue;
-    const why = `must be greater than or equal to aggregate container limits of ${canonicalQuantity(sum)}`;
-    errors.push(invalid(path.child('limits').key(name), canonicalQuantity(granted), why));
+    const reason = `must be greater than or equal to aggregate container limits of ${canonicalQuantity(sum)}`;
+    errors.push(invalid(path.child('limits').key(name), canonicalQuantity(granted), reason));
   }
   spec.containers?.forEach(({ resources }, i) => {
     for (const [name, limit] of Object.entries((resources as Requirements | undefined)?.limits ?? {})) {

@@ -52,8 +52,8 @@ function checkNodeFieldRequirement(errors: Errors, path: Path, requirement: Inpu
   const { key = '', operator = '', values = [] } = requirement;
   if (operator !== 'In' && operator !== 'NotIn') errors.push(invalid(path.child('operator'), operator, BAD_OPERATOR));
   else if (values.length !== 1) {
-    const why = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
-    errors.push(required(path.child('values'), why));
+    const reason = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
+    errors.push(required(path.child('values'), reason));
   }
   if (key !== 'metadata.name') {
     errors.push(invalid(path.child('key'), key, 'not a valid field selector key'));
@@ -126,8 +126,8 @@ function checkMatchLabelKeys(errors: Errors, path: Path, term: Input<IPodAffinit
   }
   matchLabelKeys.forEach((key: string, i: number) => {
     if (!mismatchLabelKeys.includes(key)) return;
-    const why = 'exists in both matchLabelKeys and mismatchLabelKeys';
-    errors.push(invalid(path.child('matchLabelKeys').index(i), key, why));
+    const reason = 'exists in both matchLabelKeys and mismatchLabelKeys';
+    errors.push(invalid(path.child('matchLabelKeys').index(i), key, reason));
   });
 }
 
@@ -171,8 +171,8 @@ function checkMinDomains(
   const at = path.child('minDomains');
   if (minDomains <= 0) errors.push(invalid(at, minDomains, NOT_POSITIVE));
   if (whenUnsatisfiable === 'DoNotSchedule') return;
-  const why = `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${whenUnsatisfiable ?? ''}`;
-  errors.push(invalid(at, minDomains, why));
+  const reason = `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${whenUnsatisfiable ?? ''}`;
+  errors.push(invalid(at, minDomains, reason));
 }
 
 export function checkTopologySpread(
@@ -220,8 +220,8 @@ export function checkTolerations(errors: Errors, path: Path, tolerations: readon
     const at = path.index(i);
     if (key) checkQualifiedName(errors, () => at.child('key'), key);
     if (!key && operator !== 'Exists') {
-      const why = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
-      errors.push(invalid(at.child('operator'), operator, why));
+      const reason = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
+      errors.push(invalid(at.child('operator'), operator, reason));
     }
     if (tolerationSeconds !== undefined && effect !== 'NoExecute') {
       errors.push(invalid(at.child('effect'), effect, "effect must be 'NoExecute' when `tolerationSeconds` is set"));

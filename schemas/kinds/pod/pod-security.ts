@@ -48,8 +48,8 @@ function checkSeccomp(errors: Errors, path: Path, profile: Input<ISeccompProfile
   const { localhostProfile } = profile;
   if (profile.type !== 'Localhost') {
     if (localhostProfile === undefined) return;
-    const why = 'can only be set when seccomp type is Localhost';
-    errors.push(invalid(path.child('localhostProfile'), asGoStruct(profile, PROFILE), why));
+    const reason = 'can only be set when seccomp type is Localhost';
+    errors.push(invalid(path.child('localhostProfile'), asGoStruct(profile, PROFILE), reason));
   } else if (localhostProfile === undefined) {
     errors.push(required(path.child('localhostProfile'), 'must be set when seccomp type is Localhost'));
   } else {
@@ -73,8 +73,8 @@ function checkAppArmor(errors: Errors, path: Path, profile: Input<IAppArmorProfi
   else if (!type) errors.push(required(path.child('type'), 'type is required when appArmorProfile is set'));
   else if (!PROFILE_TYPES.includes(type)) errors.push(notSupported(path.child('type'), type, PROFILE_TYPES));
   else if (localhostProfile !== undefined) {
-    const why = 'can only be set when AppArmor type is Localhost';
-    errors.push(invalid(path.child('localhostProfile'), localhostProfile, why));
+    const reason = 'can only be set when AppArmor type is Localhost';
+    errors.push(invalid(path.child('localhostProfile'), localhostProfile, reason));
   }
 }
 
@@ -111,8 +111,8 @@ export function checkPodSecurityContext(
   checkId(errors, path, 'runAsGroup', context.runAsGroup);
   checkIds(errors, path, 'supplementalGroups', context.supplementalGroups);
   if (spec.shareProcessNamespace && spec.hostPID) {
-    const why = 'ShareProcessNamespace and HostPID cannot both be enabled';
-    errors.push(invalid(path.child('shareProcessNamespace'), true, why));
+    const reason = 'ShareProcessNamespace and HostPID cannot both be enabled';
+    errors.push(invalid(path.child('shareProcessNamespace'), true, reason));
   }
   if (context.sysctls) checkSysctls(errors, path.child('sysctls'), context.sysctls, spec);
   checkOneOf(errors, path, 'fsGroupChangePolicy', context.fsGroupChangePolicy, ['Always', 'OnRootMismatch']);
@@ -129,8 +129,8 @@ function checkEscalation(errors: Errors, path: Path, context: Input<ISecurityCon
     errors.push(invalid(path, shown(), 'cannot set `allowPrivilegeEscalation` to false and `privileged` to true'));
   }
   if (context.capabilities?.add?.includes('CAP_SYS_ADMIN')) {
-    const why = 'cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN';
-    errors.push(invalid(path, shown(), why));
+    const reason = 'cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN';
+    errors.push(invalid(path, shown(), reason));
   }
 }
 
@@ -160,11 +160,11 @@ export function checkSecurityContext(
 /** A pod with its own user namespace cannot use the host's other namespaces. */
 export function checkHostUsers(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (spec.hostUsers !== false) return;
-  const why = 'when `hostUsers` is false';
-  if (spec.hostNetwork) errors.push(forbidden(path.child('hostNetwork'), why));
-  if (spec.hostPID) errors.push(forbidden(path.child('HostPID'), why));
-  if (spec.hostIPC) errors.push(forbidden(path.child('HostIPC'), why));
+  const reason = 'when `hostUsers` is false';
+  if (spec.hostNetwork) errors.push(forbidden(path.child('hostNetwork'), reason));
+  if (spec.hostPID) errors.push(forbidden(path.child('HostPID'), reason));
+  if (spec.hostIPC) errors.push(forbidden(path.child('HostIPC'), reason));
   eachContainer(spec, path, ({ volumeDevices }, at) => {
-    if (volumeDevices?.length) errors.push(forbidden(at.child('volumeDevices'), why));
+    if (volumeDevices?.length) errors.push(forbidden(at.child('volumeDevices'), reason));
   });
 }

@@ -67,8 +67,8 @@ function checkTolerationsKept(
     const { tolerationSeconds: _, ...rest } = old;
     const isKept = next.some(({ tolerationSeconds: _seconds, ...other }) => deepEqual(rest, other));
     if (isKept) continue;
-    const why = 'existing toleration can not be modified except its tolerationSeconds';
-    errors.push(forbidden(SPEC.child('tolerations'), why));
+    const reason = 'existing toleration can not be modified except its tolerationSeconds';
+    errors.push(forbidden(SPEC.child('tolerations'), reason));
     return;
   }
 }
@@ -80,8 +80,8 @@ function checkGatesOnlyRemoved(
 ): void {
   next.forEach(({ name }, i) => {
     if (previous.some((gate) => gate.name === name)) return;
-    const why = `only deletion is allowed, but found new scheduling gate '${name}'`;
-    errors.push(forbidden(SPEC.child('schedulingGates').index(i).child('name'), why));
+    const reason = `only deletion is allowed, but found new scheduling gate '${name}'`;
+    errors.push(forbidden(SPEC.child('schedulingGates').index(i).child('name'), reason));
   });
 }
 
@@ -145,8 +145,8 @@ function maskGated(errors: Errors, spec: Input<IPodSpec>, previous: Input<IPodSp
   const { nodeSelector = {} } = spec;
   for (const [key, value] of Object.entries(previous.nodeSelector ?? {})) {
     if (nodeSelector[key] === value) continue;
-    const why = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
-    errors.push(invalid(SPEC.child('nodeSelector'), nodeSelector, why));
+    const reason = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
+    errors.push(invalid(SPEC.child('nodeSelector'), nodeSelector, reason));
     break;
   }
   spec.nodeSelector = previous.nodeSelector;

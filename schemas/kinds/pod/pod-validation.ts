@@ -48,8 +48,8 @@ function checkResourceClaims(
     if (claim.name && !names.includes(claim.name)) names.push(claim.name);
     const { resourceClaimName: direct, resourceClaimTemplateName: template } = claim;
     if (direct !== undefined && template !== undefined) {
-      const why = 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified';
-      errors.push(invalid(at, asGoStruct(claim, CLAIM), why));
+      const reason = 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified';
+      errors.push(invalid(at, asGoStruct(claim, CLAIM), reason));
     } else if (direct === undefined && template === undefined) {
       errors.push(invalid(at, asGoStruct(claim, CLAIM), CLAIM_SOURCES));
     }
@@ -244,8 +244,8 @@ export function checkLongRunning(errors: Errors, path: Path, template: Input<IPo
     errors.push(notSupported(spec.child('restartPolicy'), restartPolicy, ['Always']));
   }
   if (activeDeadlineSeconds !== undefined) {
-    const why = `activeDeadlineSeconds in ${kind} is not Supported`;
-    errors.push(forbidden(spec.child('activeDeadlineSeconds'), why));
+    const reason = `activeDeadlineSeconds in ${kind} is not Supported`;
+    errors.push(forbidden(spec.child('activeDeadlineSeconds'), reason));
   }
 }
 
@@ -260,7 +260,7 @@ export function checkPodTemplate(errors: Errors, path: Path, template: Input<IPo
   }
   checkPodSpec(errors, path.child('spec'), spec, undefined, false);
   if (spec.ephemeralContainers?.length) {
-    const why = 'ephemeral containers not allowed in pod template';
-    errors.push(forbidden(path.child('spec').child('ephemeralContainers'), why));
+    const reason = 'ephemeral containers not allowed in pod template';
+    errors.push(forbidden(path.child('spec').child('ephemeralContainers'), reason));
   }
 }

@@ -62,8 +62,8 @@ function checkTrustBundle(errors: Errors, path: Path, bundle: Input<IClusterTrus
   } else if (name !== undefined) {
     if (name === '') errors.push(required(path.child('name'), 'must be a valid object name'));
     if (bundle.labelSelector) {
-      const why = 'labelSelector must be unset if name is specified';
-      errors.push(invalid(path.child('labelSelector'), bundle.labelSelector, why));
+      const reason = 'labelSelector must be unset if name is specified';
+      errors.push(invalid(path.child('labelSelector'), bundle.labelSelector, reason));
     }
   } else if (signerName !== undefined) {
     if (signerName === '') errors.push(required(path.child('signerName'), 'must be a valid signer name'));

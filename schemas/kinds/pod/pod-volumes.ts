@@ -101,9 +101,9 @@ function checkSources(
   if (!first) return void errors.push(required(path, 'must specify a volume type'));
   checkSource(errors, path, first, volume[first]!, isPod);
   if (first === 'iscsi' && volume.iscsi?.initiatorName && `${volume.name}:${volume.iscsi.targetPortal}`.length > 64) {
-    const why =
+    const reason =
       'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
-    errors.push(invalid(path.child('name'), volume.name, why));
+    errors.push(invalid(path.child('name'), volume.name, reason));
   }
   if (first === 'ephemeral') checkClaimName(errors, path, podName, volume.name);
   for (const other of others) errors.push(forbidden(path.child(REFUSED_AS[other] ?? other), ONE_TYPE));
@@ -119,8 +119,8 @@ function checkClaimReference(
   podName: string,
 ): void {
   if (!volumes.some(({ name, ephemeral }) => ephemeral && `${podName}-${name}` === claim)) return;
-  const why = 'must not reference a PVC that gets created for an ephemeral volume';
-  errors.push(invalid(path.child('persistentVolumeClaim').child('claimName'), claim, why));
+  const reason = 'must not reference a PVC that gets created for an ephemeral volume';
+  errors.push(invalid(path.child('persistentVolumeClaim').child('claimName'), claim, reason));
 }
 
 /** Returns the volumes without errors by name; only those can be mounted. `podName` is undefined in templates. */

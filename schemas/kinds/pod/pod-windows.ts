@@ -83,12 +83,12 @@ export function checkHostProcess(errors: Errors, path: Path, spec: Input<IPodSpe
   });
   if (hostProcesses === 0) return;
   if (hostProcesses !== total) {
-    const why = 'If pod contains any hostProcess containers then all containers must be HostProcess containers';
-    errors.push(invalid(path, '', why));
+    const reason = 'If pod contains any hostProcess containers then all containers must be HostProcess containers';
+    errors.push(invalid(path, '', reason));
   }
   if (!spec.hostNetwork) {
-    const why = 'hostNetwork must be true if pod contains any hostProcess containers';
-    errors.push(invalid(path.child('hostNetwork'), false, why));
+    const reason = 'hostNetwork must be true if pod contains any hostProcess containers';
+    errors.push(invalid(path.child('hostNetwork'), false, reason));
   }
 }
 
@@ -99,10 +99,10 @@ function forbidSet<T>(errors: Errors, path: Path, holder: T | undefined, fields:
 }
 
 function checkLinux(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
-  const why = 'windows options cannot be set for a linux pod';
+  const reason = 'windows options cannot be set for a linux pod';
   const visit = (holder: HasSecurityContext, at: Path) => {
     if (holder.securityContext?.windowsOptions) {
-      errors.push(forbidden(at.child('securityContext').child('windowsOptions'), why));
+      errors.push(forbidden(at.child('securityContext').child('windowsOptions'), reason));
     }
   };
   visit(spec, path);

@@ -98,8 +98,8 @@ export function withDisruption(budget: PodDisruptionBudget, pod: string, nowMs: 
   const { metadata } = budget;
   const status = statusOf(budget);
   if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0)) throw stillProcessed(metadata.name);
-  const forbid = (why: string) =>
-    new ForbiddenError({ group: 'policy', resource: 'poddisruptionbudget', name: metadata.name }, why);
+  const forbid = (reason: string) =>
+    new ForbiddenError({ group: 'policy', resource: 'poddisruptionbudget', name: metadata.name }, reason);
   const { disruptionsAllowed: allowed, disruptedPods = {} } = status;
   if (allowed < 0) throw forbid('pdb disruptions allowed is negative');
   if (Object.keys(disruptedPods).length > DISRUPTED_PODS_MAX) {

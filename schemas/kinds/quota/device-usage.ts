@@ -21,9 +21,9 @@ function devicesOf({ spec }: ResourceClaim): Map<string, number> {
   const total = new Map<string, number>();
   for (const { exactly, firstAvailable = [] } of spec?.devices?.requests ?? []) {
     const most = new Map<string, number>();
-    for (const wish of exactly ? [exactly] : firstAvailable) {
-      const name = wish.deviceClassName + DEVICES;
-      most.set(name, Math.max(most.get(name) ?? 0, countOf(wish)));
+    for (const request of exactly ? [exactly] : firstAvailable) {
+      const name = request.deviceClassName + DEVICES;
+      most.set(name, Math.max(most.get(name) ?? 0, countOf(request)));
     }
     for (const [name, count] of most) total.set(name, (total.get(name) ?? 0) + count);
   }

@@ -38,10 +38,10 @@ function heldOf({ status }: Pod, which: Which): (container: Container) => Amount
   if (statuses.size === 0) return (container) => listOf(container, which);
   const pending = status?.conditions?.find(({ type }) => type === 'PodResizePending');
   return (container) => {
-    const asked = listOf(container, which);
+    const requested = listOf(container, which);
     const given = statuses.get(container.name);
-    if (!given) return asked;
-    const most: Sum = pending?.reason === 'Infeasible' ? {} : { ...asked };
+    if (!given) return requested;
+    const most: Sum = pending?.reason === 'Infeasible' ? {} : { ...requested };
     maximize(most, listOf(given, which) ?? {});
     if (which === 'requests') maximize(most, (given.allocatedResources ?? {}) as Amounts);
     return most;

@@ -35,9 +35,11 @@ export function usageOfService(object: KubeObject): Usage {
 
 /** If an expansion request was later reduced, the volume may already have the larger, allocated size. */
 function storageOf({ spec, status }: KubeObject): string | undefined {
-  const asked: string | undefined = spec?.resources?.requests?.storage;
+  const requested: string | undefined = spec?.resources?.requests?.storage;
   const allocated: string | undefined = status?.['allocatedResources']?.storage;
-  return asked !== undefined && allocated !== undefined && compareQuantities(allocated, asked) > 0 ? allocated : asked;
+  return requested !== undefined && allocated !== undefined && compareQuantities(allocated, requested) > 0
+    ? allocated
+    : requested;
 }
 
 function attributeScopes({ spec, status }: KubeObject): Usage['scopes'] {

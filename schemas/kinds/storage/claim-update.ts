@@ -59,8 +59,8 @@ function checkAttributes(errors: Errors, next: ClaimInput, { spec, status }: Cla
   if (name === spec.volumeAttributesClassName || status?.currentVolumeAttributesClassName === undefined) return;
   if (name) return;
   const what = name === undefined ? 'nil' : 'empty string';
-  const why = `update to ${what} is forbidden when status.currentVolumeAttributesClassName is not nil`;
-  errors.push(forbidden(ATTRIBUTES, why));
+  const reason = `update to ${what} is forbidden when status.currentVolumeAttributesClassName is not nil`;
+  errors.push(forbidden(ATTRIBUTES, reason));
 }
 
 export function validateClaimChange(next: ClaimInput, previous: ClaimInput): FieldError[] {
@@ -73,9 +73,9 @@ export function validateClaimChange(next: ClaimInput, previous: ClaimInput): Fie
   const spec = masked(next, previous);
   if (!deepEqual(spec, previous.spec)) {
     const differences = differencesOf('core.PersistentVolumeClaimSpec', previous.spec, spec);
-    const why =
+    const reason =
       'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims';
-    errors.push(forbidden(SPEC, `${why}\n${differences}`));
+    errors.push(forbidden(SPEC, `${reason}\n${differences}`));
   }
   checkShrinking(errors, next, previous);
   const { volumeMode } = next.spec;

@@ -67,12 +67,12 @@ function validate({ metadata, spec }: CsiDriverInput): FieldError[] {
     if (!MODES.includes(mode)) errors.push(notSupported(SPEC.child('volumeLifecycleModes'), mode, MODES));
   }
   if (period !== undefined && period < UPDATE_SECONDS_MIN) {
-    const why = `must be greater than or equal to ${UPDATE_SECONDS_MIN} seconds`;
-    errors.push(invalid(SPEC.child('nodeAllocatableUpdatePeriodSeconds'), period, why));
+    const reason = `must be greater than or equal to ${UPDATE_SECONDS_MIN} seconds`;
+    errors.push(invalid(SPEC.child('nodeAllocatableUpdatePeriodSeconds'), period, reason));
   }
   if (inSecrets !== undefined && tokenRequests.length === 0) {
-    const why = 'serviceAccountTokenInSecrets is set but no tokenRequests are specified';
-    errors.push(invalid(SPEC.child('serviceAccountTokenInSecrets'), inSecrets, why));
+    const reason = 'serviceAccountTokenInSecrets is set but no tokenRequests are specified';
+    errors.push(invalid(SPEC.child('serviceAccountTokenInSecrets'), inSecrets, reason));
   }
   return errors;
 }

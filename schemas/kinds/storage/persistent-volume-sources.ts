@@ -28,8 +28,8 @@ const checkGlusterfs: Rule<'glusterfs'> = (errors, path, source) => {
   REMOTE_SOURCES.glusterfs(errors, path, source);
   if (namespace === undefined) return;
   const at = path.child('endpointsNamespace');
-  const why = 'if the endpointnamespace is set, it must be a valid namespace name';
-  if (namespace === '') errors.push(invalid(at, namespace, why));
+  const reason = 'if the endpointnamespace is set, it must be a valid namespace name';
+  if (namespace === '') errors.push(invalid(at, namespace, reason));
   else pushInvalid(errors, at, namespace, dns1123Label(namespace));
 };
 
@@ -37,9 +37,9 @@ const checkIscsi: Rule<'iscsi'> = (errors, path, source, name) => {
   const { initiatorName, targetPortal = '' } = source;
   REMOTE_SOURCES.iscsi(errors, path, source);
   if (initiatorName === undefined || `${name}:${targetPortal}`.length <= 64) return;
-  const why =
+  const reason =
     'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
-  errors.push(invalid(path.child('targetportal'), targetPortal, why));
+  errors.push(invalid(path.child('targetportal'), targetPortal, reason));
 };
 
 const checkAzureFile: Rule<'azureFile'> = (errors, path, source) => {

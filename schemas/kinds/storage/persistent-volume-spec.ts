@@ -44,8 +44,8 @@ function checkTyped(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpe
   if (isLocal && !nodeAffinity)
     errors.push(required(path.child('nodeAffinity'), 'Local volume requires node affinity'));
   if (hostPath && /^\/[/.]*$/.test(hostPath.path ?? '') && policy === 'Recycle') {
-    const why = "may not be 'recycle' for a hostPath mount of '/'";
-    errors.push(forbidden(path.child('persistentVolumeReclaimPolicy'), why));
+    const reason = "may not be 'recycle' for a hostPath mount of '/'";
+    errors.push(forbidden(path.child('persistentVolumeReclaimPolicy'), reason));
   }
 }
 

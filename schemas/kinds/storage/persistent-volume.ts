@@ -100,8 +100,8 @@ function validateChange(
   const [now, before] = [sourceOf(withoutNewExpandSecret(next, previous)), sourceOf(previous)];
   if (!deepEqual(now, before)) {
     const differences = differencesOf('core.PersistentVolumeSource', before, now);
-    const why = `spec.persistentvolumesource is immutable after creation\n${differences}`;
-    errors.push(forbidden(SPEC.child('persistentvolumesource'), why));
+    const reason = `spec.persistentvolumesource is immutable after creation\n${differences}`;
+    errors.push(forbidden(SPEC.child('persistentvolumesource'), reason));
   }
   if (next.volumeMode !== previous.volumeMode) errors.push(invalid('volumeMode', next.volumeMode, IMMUTABLE));
   const [affinity, affinityBefore] = [next.nodeAffinity, previous.nodeAffinity];
@@ -122,9 +122,9 @@ function withTransitionTime(
   nowMs: number,
 ): Input<IPersistentVolumeStatus> {
   const { lastPhaseTransitionTime: before } = previous;
-  const said = status.lastPhaseTransitionTime ?? before;
-  const isChanged = status.phase !== previous.phase && said === before;
-  return { ...status, lastPhaseTransitionTime: isChanged ? formatTime(nowMs) : said };
+  const transitionTime = status.lastPhaseTransitionTime ?? before;
+  const isChanged = status.phase !== previous.phase && transitionTime === before;
+  return { ...status, lastPhaseTransitionTime: isChanged ? formatTime(nowMs) : transitionTime };
 }
 
 export const persistentVolume = defineKind<PersistentVolumeInput>({

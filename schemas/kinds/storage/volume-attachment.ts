@@ -31,10 +31,10 @@ function checkSource(
   errors: Errors,
   { inlineVolumeSpec: inline, persistentVolumeName: name }: Input<IVolumeAttachmentSource>,
 ): void {
-  const why = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
-  if (inline && name !== undefined) errors.push(forbidden(SOURCE, why));
+  const reason = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
+  if (inline && name !== undefined) errors.push(forbidden(SOURCE, reason));
   else if (inline) checkInlineVolumeSpec(errors, SOURCE.child('inlineVolumeSpec'), inline);
-  else if (name === undefined) errors.push(required(SOURCE, why));
+  else if (name === undefined) errors.push(required(SOURCE, reason));
   else if (name === '') {
     errors.push(required(SOURCE.child('persistentVolumeName'), 'must specify non empty persistentVolumeName'));
   }

@@ -101,8 +101,8 @@ function capacityOf(shape: Readonly<Record<string, unknown>>, at: string): Recor
 
 function quantity(value: unknown, path: string): string {
   if (typeof value !== 'string' && typeof value !== 'number') throw new ShapesError(`${path} must be a quantity`);
-  const why = findQuantityError(value);
-  if (why !== undefined) throw new ShapesError(`${path}: ${why}`);
+  const problem = findQuantityError(value);
+  if (problem !== undefined) throw new ShapesError(`${path}: ${problem}`);
   if (compareQuantities(value, '0') < 0) throw new ShapesError(`${path} must not be negative`);
   return String(value);
 }

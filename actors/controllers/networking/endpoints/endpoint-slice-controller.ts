@@ -125,7 +125,7 @@ export class EndpointSliceController implements Controller {
   #recordEvent(service: Service, error: unknown): void {
     if (isRoutine(error)) return;
     const { namespace, name } = service.metadata;
-    const why = `Error updating Endpoint Slices for Service ${namespace}/${name}: ${messageOf(error)}`;
-    this.#context.events.record(service, 'Warning', 'FailedToUpdateEndpointSlices', why);
+    const reason = `Error updating Endpoint Slices for Service ${namespace}/${name}: ${messageOf(error)}`;
+    this.#context.events.record(service, 'Warning', 'FailedToUpdateEndpointSlices', reason);
   }
 }

@@ -119,7 +119,7 @@ export class EndpointsController implements Controller {
     const [reason, what] = existing
       ? ['FailedToUpdateEndpoint', 'update endpoint']
       : ['FailedToCreateEndpoint', 'create endpoint for service'];
-    const why = `Failed to ${what} ${namespace}/${name}: ${messageOf(error)}`;
-    this.#context.events.record(about, 'Warning', reason, why);
+    const problem = `Failed to ${what} ${namespace}/${name}: ${messageOf(error)}`;
+    this.#context.events.record(about, 'Warning', reason, problem);
   }
 }

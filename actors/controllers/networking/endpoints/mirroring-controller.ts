@@ -64,8 +64,8 @@ export class MirroringController implements Controller {
   /** Skips Services that are missing or have a selector, as most do, unless mirrored slices remain to be deleted. */
   #concerned(key: ObjectKey): readonly ObjectKey[] {
     const service = this.#services.get(key);
-    const isByHand = service !== undefined && !hasSelector(service);
-    return isByHand || !this.#slices.by('service', key).next().done ? [key] : [];
+    const isManual = service !== undefined && !hasSelector(service);
+    return isManual || !this.#slices.by('service', key).next().done ? [key] : [];
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
@@ -91,12 +91,12 @@ export class MirroringController implements Controller {
   }
 
   #recordEvents(endpoints: Endpoints, { invalid, tooMany }: MirrorResult): void {
-    const tell = (reason: string, message: string) =>
+    const recordEvent = (reason: string, message: string) =>
       this.#context.events.record(endpoints, 'Warning', reason, message);
     if (invalid > 0)
-      tell('InvalidIPAddress', `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`);
+      recordEvent('InvalidIPAddress', `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`);
     if (tooMany === 0) return;
     const most = `A max of ${MIRRORED_MAX} addresses can be mirrored to EndpointSlices per Endpoints subset.`;
-    tell('TooManyAddressesToMirror', `${most} ${tooMany + invalid} addresses were skipped`);
+    recordEvent('TooManyAddressesToMirror', `${most} ${tooMany + invalid} addresses were skipped`);
   }
 }

@@ -33,7 +33,7 @@ const roomiest = (filled: readonly FilledSlice[], count: number, max: number): F
   filled.filter(({ isChanged, endpoints }) => !isChanged && endpoints.length + count <= max).sort(byFullest)[0];
 
 /** Fills slices that are being written anyway, then one that has room for all remaining endpoints, then new ones. */
-function place(filled: FilledSlice[], left: Endpoint[], max: number): void {
+function placeEndpoints(filled: FilledSlice[], left: Endpoint[], max: number): void {
   const written = filled.filter(({ isChanged, endpoints }) => isChanged && endpoints.length > 0);
   for (const { endpoints } of written.sort(byFullest)) endpoints.push(...left.splice(0, max - endpoints.length));
   while (left.length > 0) {
@@ -53,6 +53,6 @@ export function fillSlices(
 ): readonly FilledSlice[] {
   const wanted = new Map(endpoints.map((endpoint) => [identityOf(endpoint), endpoint]));
   const filled = slices.map((slice) => keep(slice, wanted));
-  place(filled, [...wanted.values()], max);
+  placeEndpoints(filled, [...wanted.values()], max);
   return filled;
 }

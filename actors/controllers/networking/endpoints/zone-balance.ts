@@ -133,7 +133,8 @@ export function balanceZones(
   shares: () => ZoneShares | undefined,
 ): BalanceResult {
   const wasHinted = before.some(hintOf);
-  const disabled = (why: string) => ({ type: 'Warning', reason: 'TopologyAwareHintsDisabled', message: why }) as const;
+  const disabled = (reason: string) =>
+    ({ type: 'Warning', reason: 'TopologyAwareHintsDisabled', message: reason }) as const;
   if (!isBalanced(service)) {
     const isLeft = wasHinted && !service.spec?.trafficDistribution;
     return isLeft ? { groups, news: disabled('Topology Aware Hints has been disabled') } : { groups };

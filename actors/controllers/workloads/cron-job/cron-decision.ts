@@ -17,33 +17,33 @@ interface Turn extends Pick<CronPlan, 'create' | 'againAtMs'> {
 
 export function decideCronJob(seen: CronObservation): CronPlan {
   const { cronJob, jobs } = seen;
-  const books = tallyCronJob(seen);
+  const tally = tallyCronJob(seen);
   // Record a new run in the status before its Job can be deleted. The Job is the only other evidence of the run.
-  if (cronJob.metadata.deletionTimestamp !== undefined || books.hasNewRun)
-    return { events: books.events, remove: [], status: cronStatus(books, []) };
-  const { events = [], replaced = [], ...turn } = turnOf(seen, books);
+  if (cronJob.metadata.deletionTimestamp !== undefined || tally.hasNewRun)
+    return { events: tally.events, remove: [], status: cronStatus(tally, []) };
+  const { events = [], replaced = [], ...turn } = turnOf(seen, tally);
   const remove = [...surplusOf(cronJob, jobs, seen.nowMs), ...replaced];
-  return { ...turn, events: [...books.events, ...events], remove, status: cronStatus(books, remove) };
+  return { ...turn, events: [...tally.events, ...events], remove, status: cronStatus(tally, remove) };
 }
 
 /** Starts nothing if the CronJob is suspended or has an invalid schedule or time zone. */
-function turnOf(seen: CronObservation, books: CronTally): Turn {
+function turnOf(seen: CronObservation, tally: CronTally): Turn {
   const { schedule: text, timeZone, suspend } = seen.cronJob.spec;
-  const whyNoZone = timeZone === undefined ? undefined : findStoredTimeZoneError(timeZone);
-  if (whyNoZone !== undefined) {
-    const message = `invalid timeZone: ${JSON.stringify(timeZone)}: ${whyNoZone}`;
+  const zoneProblem = timeZone === undefined ? undefined : findStoredTimeZoneError(timeZone);
+  if (zoneProblem !== undefined) {
+    const message = `invalid timeZone: ${JSON.stringify(timeZone)}: ${zoneProblem}`;
     return { events: [warning('UnknownTimeZone', message, text)] };
   }
   if (suspend) return {};
   const schedule = parseStoredSchedule(text);
-  if (typeof schedule !== 'string') return dueTurn(seen, books, schedule);
+  if (typeof schedule !== 'string') return dueTurn(seen, tally, schedule);
   const message = `unparseable schedule: ${JSON.stringify(text)} : ${schedule}`;
   return { events: [warning('UnparseableSchedule', message, text)] };
 }
 
-function dueTurn(seen: CronObservation, books: CronTally, schedule: Schedule): Turn {
+function dueTurn(seen: CronObservation, tally: CronTally, schedule: Schedule): Turn {
   const { schedule: text, startingDeadlineSeconds: seconds } = seen.cronJob.spec;
-  const { dueMs, nextMs: againAtMs, events } = dueTime(seen, books.lastMs, schedule);
+  const { dueMs, nextMs: againAtMs, events } = dueTime(seen, tally.lastMs, schedule);
   if (dueMs === undefined) {
     const message = `invalid schedule: ${text} : no matching time within five years`;
     return againAtMs === undefined ? { events: [warning('InvalidSchedule', message, text)] } : { againAtMs };
@@ -56,7 +56,7 @@ function dueTurn(seen: CronObservation, books: CronTally, schedule: Schedule): T
       events: [warning('MissSchedule', `Missed scheduled time to start a job: ${time}`, `${dueMs}`)],
     };
   }
-  const turn = runAt(seen, books, dueMs);
+  const turn = runAt(seen, tally, dueMs);
   const missedAtMs = deadlineMs === undefined ? undefined : deadlineMs + 1;
   return { ...turn, events: turn.events ?? events, againAtMs: soonest([againAtMs, missedAtMs]) };
 }

@@ -28,7 +28,7 @@ import { cronJobsView } from './scheduled-job.js';
 
 /** The key of the periodic clock check. No object has an empty key. */
 const CLOCK = '';
-const CLOCK_LOOK_MS = 60_000;
+const CLOCK_CHECK_MS = 60_000;
 const CLOCK_JUMP_MS = 1_000;
 
 export class CronJobController implements Controller {
@@ -80,7 +80,7 @@ export class CronJobController implements Controller {
     const aheadMs = clock.now() - clock.monotonic();
     if (Math.abs(aheadMs - this.#aheadMs) > CLOCK_JUMP_MS) for (const [key] of this.#cronJobs.all()) enqueue(key);
     this.#aheadMs = aheadMs;
-    return again(CLOCK_LOOK_MS);
+    return again(CLOCK_CHECK_MS);
   }
 
   /**

@@ -31,16 +31,16 @@ export class FirstStart {
     return this.#atMs;
   }
 
-  async #find(client: ResourceClient, tell: () => void): Promise<number> {
+  async #find(client: ResourceClient, notify: () => void): Promise<number> {
     const stored = await client.read('serviceaccounts', keyOf(NAMESPACE, this.account));
     if (stored) return parseTime(stored.object.metadata.creationTimestamp);
     const metadata = { name: this.account, namespace: NAMESPACE };
     try {
       const made = await client.create('serviceaccounts', { apiVersion: 'v1', kind: 'ServiceAccount', metadata });
-      tell();
+      notify();
       return parseTime(made.stored.object.metadata.creationTimestamp);
     } catch (error) {
-      if (isAlreadyExists(error)) return this.#find(client, tell);
+      if (isAlreadyExists(error)) return this.#find(client, notify);
       throw error;
     }
   }

@@ -32,14 +32,14 @@ export function selectorOf({ spec: { selector } }: DaemonSet): LabelSelector | u
 
 export function decideDaemons(seen: WorkloadObservation<DaemonSet> & DaemonFacts): Plan<DaemonSet> {
   const { owner, pods, nodes, goneNodes } = seen;
-  const asItWas = () => owner.status;
+  const unchanged = () => owner.status;
   // Its revisions may already be deleted, and the status cannot be computed without them.
-  if (owner.metadata.deletionTimestamp !== undefined) return { status: asItWas };
-  if (!selectorOf(owner)) return { steps: [{ tell: SELECTS_ALL }], status: asItWas };
+  if (owner.metadata.deletionTimestamp !== undefined) return { status: unchanged };
+  if (!selectorOf(owner)) return { steps: [{ tell: SELECTS_ALL }], status: unchanged };
   const history = historyFor(seen);
   const rules = rulesOf(seen, history);
-  const places = groupPodsByNode(daemonTemplate(owner), nodes, pods);
-  const upkeep = upkeepOf(places, rules);
+  const nodePods = groupPodsByNode(daemonTemplate(owner), nodes, pods);
+  const upkeep = upkeepOf(nodePods, rules);
   // Nothing else deletes pods that are waiting for a deleted node.
   upkeep.remove.push(...waitingPods(pods).filter(({ targetNode }) => goneNodes.has(targetNode)));
   return {
@@ -47,10 +47,10 @@ export function decideDaemons(seen: WorkloadObservation<DaemonSet> & DaemonFacts
       { write: history.writes },
       ...mergerOf(history, pods),
       ...upkeep.tell.map((tell) => ({ tell })),
-      ...stepsOf(owner, history, isQuiet(upkeep) ? rolloutOf(owner, places, rules) : upkeep),
+      ...stepsOf(owner, history, isQuiet(upkeep) ? rolloutOf(owner, nodePods, rules) : upkeep),
       { write: history.removals },
     ],
-    status: () => daemonStatus(owner, places, rules, history.collisionCount),
+    status: () => daemonStatus(owner, nodePods, rules, history.collisionCount),
     againAtMs: soonest([...upkeep.waitsUntilMs, nextAvailableMs(pods, rules.minReadySeconds, rules.nowMs)]),
   };
 }
@@ -90,10 +90,10 @@ const mergedHashes = ({ duplicates }: History) => hashesOf(duplicates);
 
 const isQuiet = ({ create, remove }: PodChanges) => create.length + remove.length === 0;
 
-function rolloutOf(owner: DaemonSet, places: readonly NodePods[], rules: DaemonRules): PodChanges {
+function rolloutOf(owner: DaemonSet, nodePods: readonly NodePods[], rules: DaemonRules): PodChanges {
   if (owner.spec.updateStrategy?.type === 'OnDelete') return { create: [], remove: [] };
-  const desired = places.filter(({ starts }) => starts).length;
-  return nextReplacements(places, rolloutLimits(owner, desired), rules);
+  const desired = nodePods.filter(({ starts }) => starts).length;
+  return nextReplacements(nodePods, rolloutLimits(owner, desired), rules);
 }
 
 function stepsOf(owner: DaemonSet, { hash }: History, { create, remove }: PodChanges): Step[] {

@@ -22,8 +22,12 @@ export function groupPodsByNode(
     ({ targetNode }) => targetNode,
   );
   return nodes.map((node) => {
-    const there = byNode.get(node.name) ?? NO_PODS;
-    return { ...placementOf(template, node), node, pods: there.length > 1 ? there.toSorted(bySeniority) : there };
+    const nodePods = byNode.get(node.name) ?? NO_PODS;
+    return {
+      ...placementOf(template, node),
+      node,
+      pods: nodePods.length > 1 ? nodePods.toSorted(bySeniority) : nodePods,
+    };
   });
 }
 

@@ -28,16 +28,16 @@ interface Pair {
 }
 
 export function nextReplacements(
-  places: readonly NodePods[],
+  nodePods: readonly NodePods[],
   { surge, unavailable }: RolloutLimits,
   rules: DaemonRules,
 ): PodChanges {
   const isUp = (pod: PodItem | undefined) => pod !== undefined && isAvailable(pod, rules.minReadySeconds, rules.nowMs);
-  const pairs = places
+  const pairs = nodePods
     .filter(({ pods, starts }) => starts || pods.length > 0)
     .map((place): Pair => {
-      const living = place.pods.filter(({ terminating }) => !terminating);
-      return { place, newOne: living.find(rules.isNew), oldOne: living.find((pod) => !rules.isNew(pod)) };
+      const live = place.pods.filter(({ terminating }) => !terminating);
+      return { place, newOne: live.find(rules.isNew), oldOne: live.find((pod) => !rules.isNew(pod)) };
     })
     .filter((pair) => !isLeftOut(pair))
     .sort((a, b) => (a.place.node.name < b.place.node.name ? -1 : 1));
@@ -69,7 +69,7 @@ function surged(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
   const alone = pairs.filter(({ newOne, oldOne }) => oldOne && !newOne);
   const [staying, leaving] = [alone.filter(({ place }) => place.starts), alone.filter(({ place }) => !place.starts)];
   const both = pairs.filter(({ newOne, oldOne }) => newOne && oldOne);
-  const underWay = both.filter(({ newOne }) => !isUp(newOne)).length;
+  const inProgress = both.filter(({ newOne }) => !isUp(newOne)).length;
   const [useful, useless] = [
     staying.filter(({ oldOne }) => isUp(oldOne)),
     staying.filter(({ oldOne }) => !isUp(oldOne)),
@@ -83,7 +83,7 @@ function surged(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
     ...leaving.filter(({ oldOne }) => isUp(oldOne)).slice(0, Math.max(0, available - desired)),
   ];
   return {
-    create: [...useless, ...useful.slice(0, Math.max(0, limit - underWay))].map(({ place }) => place.node.name),
+    create: [...useless, ...useful.slice(0, Math.max(0, limit - inProgress))].map(({ place }) => place.node.name),
     remove: gone.flatMap(({ oldOne }) => oldOne ?? []),
   };
 }

@@ -15,7 +15,7 @@ import { revisedBy, revisionsOf, revisionsView } from '../revisions.js';
 import type { Gather, Workload } from '../workload.js';
 import { workloadsView } from '../workload-view.js';
 
-const BACK_OFF_MAX_MS = 900_000;
+const BACKOFF_MAX_MS = 900_000;
 
 export const daemonSetWorkload: Workload<DaemonSet, DaemonFacts> = {
   name: 'daemon-set-controller',
@@ -36,7 +36,7 @@ async function openDaemons(
   const [nodes, revisions] = await Promise.all([views.of(nodesView), views.of(revisionsView)]);
   watchChanges(nodes, (change) => movedBy(owners, change));
   watchChanges(revisions, (change) => revisedBy(owners, change, selectorOf));
-  const backOff = new FailureBackoff(BACK_OFF_MAX_MS);
+  const backoff = new FailureBackoff(BACKOFF_MAX_MS);
   return async ({ owner, pods, nowMs }, client) => {
     const { uid, generation } = owner.metadata;
     const claimant = { type: owners.type, object: owner, selector: selectorOf(owner) };
@@ -45,9 +45,9 @@ async function openDaemons(
     const failed = pods.filter(({ phase, terminating }) => phase === 'Failed' && !terminating);
     const overAtMs = new Map<string, number>();
     // With surge, a node may have two failed pods.
-    for (const [node, there] of Map.groupBy(failed, ({ targetNode }) => targetNode)) {
-      const uids = there.map((pod) => pod.uid);
-      const atMs = backOff.overAtMs(`${uid}/${generation}/${node}/${pressuresOf(nodes.get(node))}`, uids, nowMs);
+    for (const [node, nodePods] of Map.groupBy(failed, ({ targetNode }) => targetNode)) {
+      const uids = nodePods.map((pod) => pod.uid);
+      const atMs = backoff.overAtMs(`${uid}/${generation}/${node}/${pressuresOf(nodes.get(node))}`, uids, nowMs);
       for (const one of uids) overAtMs.set(one, atMs);
     }
     const goneNodes = await goneFor(pods, nodes, client);

@@ -8,11 +8,11 @@ import { countIfNonZero } from '../replica-status.js';
 /** Each node is counted by its oldest pod, so a node that runs both an old and a new pod is not updated yet. */
 export function daemonStatus(
   { metadata, status }: DaemonSet,
-  places: readonly NodePods[],
+  nodePods: readonly NodePods[],
   { isNew, minReadySeconds, nowMs }: DaemonRules,
   collisionCount: number | undefined,
 ): DaemonSet['status'] {
-  const wanted = places.filter(({ starts }) => starts);
+  const wanted = nodePods.filter(({ starts }) => starts);
   const pods = wanted.flatMap(({ pods: [oldest] }) => oldest ?? []);
   const available = pods.filter((pod) => isAvailable(pod, minReadySeconds, nowMs)).length;
   return {
@@ -21,7 +21,7 @@ export function daemonStatus(
     currentNumberScheduled: pods.length,
     desiredNumberScheduled: wanted.length,
     ...countIfNonZero('numberAvailable', available),
-    numberMisscheduled: places.filter(({ starts, pods: { length } }) => !starts && length > 0).length,
+    numberMisscheduled: nodePods.filter(({ starts, pods: { length } }) => !starts && length > 0).length,
     numberReady: pods.filter(({ ready }) => ready).length,
     ...countIfNonZero('numberUnavailable', wanted.length - available),
     ...countIfNonZero('observedGeneration', metadata.generation ?? 0),

@@ -26,25 +26,25 @@ export interface DaemonRules {
   readonly overAtMs: ReadonlyMap<string, number>;
 }
 
-export function upkeepOf(places: readonly NodePods[], rules: DaemonRules): Upkeep {
+export function upkeepOf(nodePods: readonly NodePods[], rules: DaemonRules): Upkeep {
   const upkeep: Upkeep = { create: [], remove: [], tell: [], waitsUntilMs: [] };
-  for (const place of places) {
-    const { node, pods, starts, stays } = place;
+  for (const entry of nodePods) {
+    const { node, pods, starts, stays } = entry;
     if (pods.length === 0) {
       if (starts) upkeep.create.push(node.name);
-    } else if (stays) keepOne(place, upkeep, rules);
+    } else if (stays) keepOne(entry, upkeep, rules);
     else upkeep.remove.push(...pods.filter(({ terminating }) => !terminating));
   }
   return upkeep;
 }
 
 function keepOne({ node, pods, starts }: NodePods, upkeep: Upkeep, rules: DaemonRules): void {
-  const living = pods.filter(isActive);
+  const live = pods.filter(isActive);
   const finished = pods.filter((pod) => !pod.terminating && isFinished(pod));
   const waiting = finished.filter((pod) => !removeFinished(pod, upkeep, rules));
   // With surge, the replacement is created while the old pod is still terminating.
-  if (rules.hasSurge && starts && living.length + waiting.length === 0) upkeep.create.push(node.name);
-  if (living.length > 1) upkeep.remove.push(...(rules.hasSurge ? beyondPair(living, rules) : living.slice(1)));
+  if (rules.hasSurge && starts && live.length + waiting.length === 0) upkeep.create.push(node.name);
+  if (live.length > 1) upkeep.remove.push(...(rules.hasSurge ? beyondPair(live, rules) : live.slice(1)));
 }
 
 /** Schedules a finished pod for deletion. Returns false if it failed and is still in back-off. */
@@ -70,11 +70,11 @@ function removeFinished(
 }
 
 /** Returns the surplus pods. One old and one new pod may coexist while the old is ready and the new is unavailable. */
-function beyondPair(living: readonly PodItem[], { isNew, minReadySeconds, nowMs }: DaemonRules): readonly PodItem[] {
-  const olds = living.filter((pod) => !isNew(pod));
-  const newOne = living.find(isNew);
+function beyondPair(live: readonly PodItem[], { isNew, minReadySeconds, nowMs }: DaemonRules): readonly PodItem[] {
+  const olds = live.filter((pod) => !isNew(pod));
+  const newOne = live.find(isNew);
   // After two template changes both pods are old, and the second may never have become ready.
   const oldOne = olds.find(({ ready }) => ready) ?? olds[0];
   const isOver = newOne && oldOne && (!oldOne.ready || isAvailable(newOne, minReadySeconds, nowMs));
-  return living.filter((pod) => pod !== newOne && (pod !== oldOne || isOver));
+  return live.filter((pod) => pod !== newOne && (pod !== oldOne || isOver));
 }

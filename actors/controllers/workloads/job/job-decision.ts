@@ -15,11 +15,11 @@ const NOTHING: Sizing = { create: [], remove: [] };
 export function decideJob(seen: JobObservation): Plan<Job> {
   const { owner, pods, nowMs } = seen;
   const { ends, ending, isSaid, isClosed, closing, sizing } = prospectOf(seen);
-  const books = tallyJob(seen, closing);
+  const tally = tallyJob(seen, closing);
   // Surplus pods must not count as failed, so their finalizer is removed before they are deleted.
-  const released = new Set([...books.done, ...sizing.remove.filter(({ isTracked }) => isTracked)]);
+  const released = new Set([...tally.done, ...sizing.remove.filter(({ isTracked }) => isTracked)]);
   const isSettled = ending !== undefined && isSettledBy(seen, closing, released);
-  const events = eventsOf(seen, { ends, ending, isSaid, isSettled }, books);
+  const events = eventsOf(seen, { ends, ending, isSaid, isSettled }, tally);
   return {
     steps: [
       { write: [...released].map(untracked) },
@@ -30,7 +30,7 @@ export function decideJob(seen: JobObservation): Plan<Job> {
     ],
     status(failure) {
       const outlook = { ends, ending, isSettled: isSettled && !failure };
-      return jobStatus(seen, outlook, failure ? books : tallyJob(seen, closing, released));
+      return jobStatus(seen, outlook, failure ? tally : tallyJob(seen, closing, released));
     },
     againAtMs: soonest([deadlineMs(owner, nowMs), sizing.againAtMs]),
   };
@@ -54,9 +54,9 @@ function prospectOf(seen: JobObservation): Prospect {
   const { owner } = seen;
   const ends = outcomesOf(seen);
   // The result is recorded before any pod is deleted because of it. The remaining pods may not reproduce it.
-  const said = recordedJobResult(owner);
-  const ending = said ?? decideJobResult(seen, ends);
-  const isSaid = said !== undefined;
+  const recorded = recordedJobResult(owner);
+  const ending = recorded ?? decideJobResult(seen, ends);
+  const isSaid = recorded !== undefined;
   const isGoing = owner.metadata.deletionTimestamp !== undefined;
   const isClosed = ending !== undefined || isGoing;
   const lastFailures = isClosed ? new Map<number, JobPod>() : lastFailuresOf(seen, ends);

@@ -22,12 +22,12 @@ export interface JobProgress extends Outlook {
 export function eventsOf(
   seen: WorkloadObservation<Job, JobPod>,
   course: JobProgress,
-  books: JobTally,
+  tally: JobTally,
 ): readonly EventText[] {
   const { owner } = seen;
   const { ending, isSettled } = course;
   if (isSettled) return endOf(owner, course);
-  const disruptions = disruptionsIn(seen, books);
+  const disruptions = disruptionsIn(seen, tally);
   if (ending) return [...disruptions, ...(course.isSaid ? [] : lastErrorEvents(seen, ending.reason))];
   const isWanted = owner.spec.suspend ?? false;
   if (owner.metadata.deletionTimestamp !== undefined || isWanted === isSuspended(owner.status)) return disruptions;

@@ -12,8 +12,8 @@ export interface JobFinish {
 /** Returns undefined if the Job has not finished. */
 export function finishOf({ status }: Job): JobFinish | undefined {
   for (const condition of ['Complete', 'Failed'] as const) {
-    const said = conditionOf(status?.conditions, condition);
-    if (said?.status === 'True') return { condition, atMs: parseTime(said.lastTransitionTime ?? '') };
+    const existing = conditionOf(status?.conditions, condition);
+    if (existing?.status === 'True') return { condition, atMs: parseTime(existing.lastTransitionTime ?? '') };
   }
   return undefined;
 }

@@ -80,13 +80,13 @@ function endedMs({ metadata, spec, status }: Pod): number {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const isSidecar = ({ name }: ContainerStatus) => sidecars.some((sidecar) => sidecar.name === name);
   const statuses = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? []).filter(isSidecar)];
-  const ends = statuses.map(({ state }) => parseTime(state?.terminated?.finishedAt ?? ''));
-  if (ends.length > 0 && ends.every((ms) => ms > 0)) return Math.max(...ends);
+  const finishTimes = statuses.map(({ state }) => parseTime(state?.terminated?.finishedAt ?? ''));
+  if (finishTimes.length > 0 && finishTimes.every((ms) => ms > 0)) return Math.max(...finishTimes);
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const unreadyMs = ready?.status === 'False' ? parseTime(ready.lastTransitionTime ?? '') : 0;
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, creationTimestamp } = metadata;
-  const askedMs = parseTime(deletionTimestamp ?? '') - deletionGracePeriodSeconds * 1000;
-  return unreadyMs || askedMs || parseTime(creationTimestamp);
+  const requestedMs = parseTime(deletionTimestamp ?? '') - deletionGracePeriodSeconds * 1000;
+  return unreadyMs || requestedMs || parseTime(creationTimestamp);
 }
 
 const HOLD = { metadata: { finalizers: [TRACKING] } };

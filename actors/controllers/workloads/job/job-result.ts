@@ -17,40 +17,40 @@ export interface JobResult {
 const failure = (reason: string, message: string): JobResult => ({ isSuccess: false, reason, message });
 const success = (reason: string, message: string): JobResult => ({ isSuccess: true, reason, message });
 
-export function decideJobResult(seen: WorkloadObservation<Job, JobPod>, ends: PodOutcomes): JobResult | undefined {
-  return failureOf(seen, ends) ?? successOf(seen, ends);
+export function decideJobResult(seen: WorkloadObservation<Job, JobPod>, outcomes: PodOutcomes): JobResult | undefined {
+  return failureOf(seen, outcomes) ?? successOf(seen, outcomes);
 }
 
 /** Returns the result already recorded in the status. Later observations do not change it. */
 export function recordedJobResult({ status }: Job): JobResult | undefined {
-  for (const [type, ending] of [
+  for (const [type, result] of [
     ['SuccessCriteriaMet', success],
     ['FailureTarget', failure],
   ] as const) {
-    const said = conditionOf(status?.conditions, type);
-    if (said?.status === 'True') return ending(said.reason ?? '', said.message ?? '');
+    const existing = conditionOf(status?.conditions, type);
+    if (existing?.status === 'True') return result(existing.reason ?? '', existing.message ?? '');
   }
   return undefined;
 }
 
-function failureOf(seen: WorkloadObservation<Job, JobPod>, ends: PodOutcomes): JobResult | undefined {
+function failureOf(seen: WorkloadObservation<Job, JobPod>, outcomes: PodOutcomes): JobResult | undefined {
   const { owner, pods, nowMs } = seen;
   for (const pod of pods) {
     const { why } = hasFailed(pod, owner) ? verdictOn(pod, owner) : {};
     if (why !== undefined) return failure('PodFailurePolicy', why);
   }
-  if (ends.failed > (owner.spec.backoffLimit ?? 6) || restartsTooOften(seen))
+  if (outcomes.failed > (owner.spec.backoffLimit ?? 6) || restartsTooOften(seen))
     return failure('BackoffLimitExceeded', 'Job has reached the specified backoff limit');
   if ((deadlineMs(owner, nowMs) ?? Number.POSITIVE_INFINITY) <= nowMs)
     return failure('DeadlineExceeded', 'Job was active longer than specified deadline');
-  return failureOfIndexes(owner, ends);
+  return failureOfIndexes(owner, outcomes);
 }
 
 /** With `restartPolicy: OnFailure` pods do not fail, so container restarts count against the backoff limit. */
 function restartsTooOften({ owner: { spec }, pods }: WorkloadObservation<Job, JobPod>): boolean {
   if (spec.template.spec?.restartPolicy !== 'OnFailure') return false;
-  const living = pods.filter(({ phase }) => phase === 'Running' || phase === 'Pending');
-  const restarts = living.reduce((count, { allRestarts }) => count + allRestarts, 0);
+  const live = pods.filter(({ phase }) => phase === 'Running' || phase === 'Pending');
+  const restarts = live.reduce((count, { allRestarts }) => count + allRestarts, 0);
   return restarts >= Math.max(1, spec.backoffLimit ?? 6);
 }
 

@@ -23,18 +23,22 @@ export interface Sizing {
 export const remainingActivePods = (pods: readonly JobPod[]): readonly JobPod[] =>
   pods.filter(isActive).slice(0, BURST_MAX);
 
-export function sizingOf(seen: JobObservation, ends: PodOutcomes, lastFailures: ReadonlyMap<number, JobPod>): Sizing {
+export function sizingOf(
+  seen: JobObservation,
+  outcomes: PodOutcomes,
+  lastFailures: ReadonlyMap<number, JobPod>,
+): Sizing {
   const { owner, pods, nowMs } = seen;
   const active = pods.filter(isActive);
-  const wanted = owner.spec.suspend ? 0 : wantedOf(owner, ends, active.length);
+  const wanted = owner.spec.suspend ? 0 : wantedOf(owner, outcomes, active.length);
   const remove = surplusOf(seen, active, wanted).slice(0, BURST_MAX);
   if (remove.length > 0) return { create: [], remove };
-  const ending = replacesOnlyFailed(owner) ? pods.filter((pod) => pod.terminating && !isFinished(pod)) : [];
-  const missing = Math.min(wanted - active.length - ending.length, BURST_MAX);
+  const terminating = replacesOnlyFailed(owner) ? pods.filter((pod) => pod.terminating && !isFinished(pod)) : [];
+  const missing = Math.min(wanted - active.length - terminating.length, BURST_MAX);
   if (missing <= 0) return { create: [], remove };
   const overMs = owner.spec.backoffLimitPerIndex === undefined ? backoffUntilMs(seen) : 0;
   if (overMs > nowMs) return { create: [], remove, againAtMs: overMs };
-  if (isIndexed(owner)) return newIndexes(seen, ends, lastFailures, [...active, ...ending], missing);
+  if (isIndexed(owner)) return newIndexes(seen, outcomes, lastFailures, [...active, ...terminating], missing);
   return { create: Array.from({ length: missing }, () => jobDraft(owner)), remove };
 }
 
@@ -100,7 +104,7 @@ const indexOverMs = (failed: JobPod): number => failed.endedMs + waitMs(triesOf(
  */
 export function lastFailuresOf(
   { owner, pods }: WorkloadObservation<Job, JobPod>,
-  ends: PodOutcomes,
+  outcomes: PodOutcomes,
 ): ReadonlyMap<number, JobPod> {
   const last = new Map<number, JobPod>();
   const { completions = 0, backoffLimitPerIndex } = owner.spec;
@@ -110,7 +114,7 @@ export function lastFailuresOf(
     const { index } = pod;
     const isOpen = index >= 0 && index < completions && !tried.has(index);
     if (!isOpen || !pod.isTracked || !hasFailed(pod, owner)) continue;
-    if (ends.completed?.has(index) || ends.failedIndexes?.has(index)) continue;
+    if (outcomes.completed?.has(index) || outcomes.failedIndexes?.has(index)) continue;
     const known = last.get(index);
     if (!known || triesOf(pod) >= triesOf(known)) last.set(index, pod);
   }

@@ -22,7 +22,7 @@ export interface Outlook {
 export function jobStatus(
   seen: WorkloadObservation<Job, JobPod>,
   { ends, ending, isSettled }: Outlook,
-  books: JobTally,
+  tally: JobTally,
 ): Status {
   const { owner, pods, nowMs } = seen;
   const active = pods.filter(isActive);
@@ -34,9 +34,9 @@ export function jobStatus(
     ...countIfNonZero('active', active.length),
     ready: active.filter(({ ready }) => ready).length,
     terminating: pods.filter((pod) => pod.terminating && !isFinished(pod)).length,
-    ...countIfNonZero('succeeded', ends.completed?.size ?? books.succeeded),
-    ...countIfNonZero('failed', books.failed),
-    uncountedTerminatedPods: uncountedOf(books),
+    ...countIfNonZero('succeeded', ends.completed?.size ?? tally.succeeded),
+    ...countIfNonZero('failed', tally.failed),
+    uncountedTerminatedPods: uncountedOf(tally),
     ...(ends.completed && ends.completed.size > 0 && { completedIndexes: ends.completed.text }),
     ...(ends.failedIndexes && { failedIndexes: ends.failedIndexes.text }),
     ...(conditions.length > 0 && { conditions: [...conditions] }),
@@ -72,8 +72,8 @@ function withSuspension({ spec, status }: Job, now: string): Conditions {
 }
 
 /** Sets the interim condition first, and the terminal condition once all pods are counted. */
-function withResult({ status }: Job, ending: JobResult, isSettled: boolean, now: string): Conditions {
-  const { isSuccess, reason, message } = ending;
+function withResult({ status }: Job, result: JobResult, isSettled: boolean, now: string): Conditions {
+  const { isSuccess, reason, message } = result;
   const types = isSuccess ? ['SuccessCriteriaMet', 'Complete'] : ['FailureTarget', 'Failed'];
   let conditions: Conditions = status?.conditions ?? [];
   for (const type of isSettled ? types : types.slice(0, 1)) {

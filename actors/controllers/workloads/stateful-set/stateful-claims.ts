@@ -63,10 +63,10 @@ export function missingClaims(
 /** Returns the name of a claim that a new pod must not use: it is terminating, or its owner was the previous pod. */
 export function findStaleClaim(set: StatefulSet, ordinal: number, known: KnownClaims): string | undefined {
   const isOfPod = ({ kind, name }: OwnerReference) => kind === 'Pod' && name === `${set.metadata.name}-${ordinal}`;
-  const going = claimsOf(set, ordinal, known).find(
+  const terminating = claimsOf(set, ordinal, known).find(
     ({ deletionTimestamp, ownerReferences }) => deletionTimestamp !== undefined || ownerReferences?.some(isOfPod),
   );
-  return going && splitKey(going.key).name;
+  return terminating && splitKey(terminating.key).name;
 }
 
 type Policy = NonNullable<StatefulSet['spec']['persistentVolumeClaimRetentionPolicy']>;
@@ -117,8 +117,8 @@ function referencePatch(
   const isOurs = ({ uid }: OwnerReference) => ours.some((one) => one.uid === uid);
   if (ownerReferences.some((one) => one.controller && !isOurs(one))) return undefined;
   const surplus = ownerReferences.filter((one) => isOurs(one) && one.uid !== wanted?.uid);
-  const isThere = !wanted || ownerReferences.some(({ uid, controller }) => uid === wanted.uid && controller);
-  if (surplus.length === 0 && isThere) return undefined;
+  const isPresent = !wanted || ownerReferences.some(({ uid, controller }) => uid === wanted.uid && controller);
+  if (surplus.length === 0 && isPresent) return undefined;
   const removals = surplus.map(({ uid }) => ({ $patch: 'delete', uid }));
-  return isThere ? removals : [wanted, ...removals];
+  return isPresent ? removals : [wanted, ...removals];
 }

@@ -37,12 +37,12 @@ function stepsOf(owner: StatefulSet, { history }: Versions, { tell, write, claim
   const [first] = create;
   return [
     { write: history.writes },
-    ...tell.map((told) => ({ tell: told })),
+    ...tell.map((event) => ({ tell: event })),
     {
       write,
-      ...(first && { failed: (why: string) => statefulPodEventMessages(owner, 'create', first.name ?? '', why) }),
+      ...(first && { failed: (reason: string) => statefulPodEventMessages(owner, 'create', first.name ?? '', reason) }),
     },
-    ...claimed.map((told) => ({ tell: told })),
+    ...claimed.map((event) => ({ tell: event })),
     { create },
     { remove },
     { write: history.removals },
@@ -72,8 +72,8 @@ function keepWanted({ wanted }: Members, seen: StatefulObservation, versions: Ve
 function replaceHopeless(pod: StatefulPod, { owner }: StatefulObservation, { update }: Versions, work: Work): void {
   const isOld = revisionOf(pod) !== update.name && owner.spec.updateStrategy?.type !== 'OnDelete';
   if (!isOld || !pod.trouble || pod.terminating || work.remove.includes(pod)) return;
-  const why = `cannot start (${pod.trouble}) and has an outdated revision: replacing it with the new revision`;
-  work.tell.push({ type: 'Normal', reason: 'ReplacingBrokenPod', message: `Pod ${pod.name} ${why}` });
+  const reason = `cannot start (${pod.trouble}) and has an outdated revision: replacing it with the new revision`;
+  work.tell.push({ type: 'Normal', reason: 'ReplacingBrokenPod', message: `Pod ${pod.name} ${reason}` });
   work.remove.push(pod);
 }
 

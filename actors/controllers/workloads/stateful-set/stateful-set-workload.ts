@@ -13,7 +13,7 @@ import type { Gather, Workload } from '../workload.js';
 import { workloadsView } from '../workload-view.js';
 
 /** Short, because the port or capacity that a node lacks may soon be free again. */
-const BACK_OFF_MAX_MS = 10_000;
+const BACKOFF_MAX_MS = 10_000;
 
 export const statefulSetWorkload: Workload<StatefulSet, StatefulFacts, StatefulPod> = {
   name: 'statefulset-controller',
@@ -35,14 +35,14 @@ async function openStateful(
     views.of(objectsView('persistentvolumeclaims')),
   ]);
   watchChanges(claims, ({ before, after }) => (before && !after ? claimedBy(owners, before) : []));
-  const backOff = new FailureBackoff(BACK_OFF_MAX_MS);
+  const backoff = new FailureBackoff(BACKOFF_MAX_MS);
   return async ({ owner, pods, nowMs }, client) => {
     const claimant = { type: owners.type, object: owner, selector: owner.spec.selector };
     const known = await revisionsOf(revisions, claimant, client);
     if (!known) return undefined;
     const finished = pods.filter((pod) => isFinished(pod) && !pod.terminating);
     const overAtMs = new Map(
-      finished.map(({ uid, name }) => [uid, backOff.overAtMs(`${owner.metadata.uid}/${name}`, [uid], nowMs)]),
+      finished.map(({ uid, name }) => [uid, backoff.overAtMs(`${owner.metadata.uid}/${name}`, [uid], nowMs)]),
     );
     return { revisions: known, claims, overAtMs };
   };

@@ -32,9 +32,9 @@ export function makePod(ordinal: number, version: Version, seen: StatefulObserva
   const { owner, claims } = seen;
   const draft = statefulDraft(owner, ordinal, version);
   const { name = '' } = draft;
-  const going = findStaleClaim(owner, ordinal, claims);
-  if (going) {
-    work.tell.push(statefulPodEventMessages(owner, 'create', name, `pvc ${going} is being deleted`));
+  const terminating = findStaleClaim(owner, ordinal, claims);
+  if (terminating) {
+    work.tell.push(statefulPodEventMessages(owner, 'create', name, `pvc ${terminating} is being deleted`));
     return;
   }
   const missing = missingClaims(owner, ordinal, claims);
@@ -97,7 +97,7 @@ export function alignClaims(
 
 export function conflictOf({ owner, claims }: StatefulObservation, pod: string, ordinal: number): EventText[] {
   const claim = foreignClaim(owner, pod, ordinal, claims);
-  const why = 'has a conflicting OwnerReference that acts as a managing controller';
-  const message = `PersistentVolumeClaim ${claim} ${why}, the retention policy is ignored for this claim`;
+  const reason = 'has a conflicting OwnerReference that acts as a managing controller';
+  const message = `PersistentVolumeClaim ${claim} ${reason}, the retention policy is ignored for this claim`;
   return claim ? [{ type: 'Warning', reason: 'ConflictingController', message }] : [];
 }

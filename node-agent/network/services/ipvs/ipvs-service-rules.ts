@@ -24,12 +24,12 @@ export class IpvsServiceRules implements ServiceRules {
     private readonly refusing: ServiceRules,
   ) {}
 
-  async load(fronts: readonly Frontend[]): Promise<void> {
+  async load(frontends: readonly Frontend[]): Promise<void> {
     const before = await servedBy(this.table);
     this.#fronts.clear();
-    const names = new Set(this.#note(fronts).map(serverName));
+    const names = new Set(this.#note(frontends).map(serverName));
     await this.#leadAll();
-    await this.refusing.load(fronts);
+    await this.refusing.load(frontends);
     await this.#remove(before.filter((name) => !names.has(name)));
   }
 
@@ -37,11 +37,11 @@ export class IpvsServiceRules implements ServiceRules {
    * Updates IPVS before nftables, so that traffic sent to IPVS always finds endpoints. A rejected change means that the
    * cached state is outdated, and triggers a full sync.
    */
-  async change(fronts: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
-    await this.#lead(this.#note(fronts)).catch(() => this.#leadAll());
-    await this.refusing.change(fronts, gone);
-    for (const front of gone) this.#fronts.delete(frontendKey(front));
-    await this.#remove(gone.filter(isLed).map(serverName));
+  async change(frontends: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
+    await this.#lead(this.#note(frontends)).catch(() => this.#leadAll());
+    await this.refusing.change(frontends, gone);
+    for (const frontend of gone) this.#fronts.delete(frontendKey(frontend));
+    await this.#remove(gone.filter(isRouted).map(serverName));
   }
 
   setBridged(addresses: ReadonlySet<string>): Promise<void> {
@@ -63,9 +63,9 @@ export class IpvsServiceRules implements ServiceRules {
   }
 
   /** Records and returns the IPv4 frontends. The nftables rules handle IPv6. */
-  #note(fronts: readonly Frontend[]): readonly Frontend[] {
-    const known = fronts.filter(isLed);
-    for (const front of known) this.#fronts.set(frontendKey(front), front);
+  #note(frontends: readonly Frontend[]): readonly Frontend[] {
+    const known = frontends.filter(isRouted);
+    for (const frontend of known) this.#fronts.set(frontendKey(frontend), frontend);
     return known;
   }
 
@@ -74,11 +74,11 @@ export class IpvsServiceRules implements ServiceRules {
     await this.#lead([...this.#fronts.values()]);
   }
 
-  async #lead(fronts: readonly Frontend[]): Promise<void> {
-    const lines = fronts.flatMap((front) => {
-      const name = serverName(front);
+  async #lead(frontends: readonly Frontend[]): Promise<void> {
+    const lines = frontends.flatMap((frontend) => {
+      const name = serverName(frontend);
       const before = this.#servers.get(name);
-      const after = serverAfter(front, before);
+      const after = serverAfter(frontend, before);
       if (after) this.#servers.set(name, after);
       else this.#servers.delete(name);
       return linesBetween(name, before, after);
@@ -87,12 +87,12 @@ export class IpvsServiceRules implements ServiceRules {
   }
 
   async #remove(names: readonly string[]): Promise<void> {
-    const there = names.filter((name) => this.#servers.delete(name));
-    await restore(there.map((name) => `-D ${name}`)).catch(() => removeServers(there));
+    const existing = names.filter((name) => this.#servers.delete(name));
+    await restore(existing.map((name) => `-D ${name}`)).catch(() => removeServers(existing));
   }
 }
 
-const isLed = ({ address }: Frontend): boolean => digitOf(address) === 4;
+const isRouted = ({ address }: Frontend): boolean => digitOf(address) === 4;
 
 /** Returns the names of the virtual servers that this table sends traffic to, or none if the table does not exist. */
 export async function servedBy(table: string): Promise<readonly string[]> {
@@ -106,8 +106,8 @@ export async function servedBy(table: string): Promise<readonly string[]> {
 /** Removes virtual servers by name. Idempotent. */
 export async function removeServers(names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
-  const there = await loadedServers();
-  await restore(names.filter((name) => there.has(name)).map((name) => `-D ${name}`));
+  const existing = await loadedServers();
+  await restore(names.filter((name) => existing.has(name)).map((name) => `-D ${name}`));
 }
 
 export const loadedServers = async (): Promise<Map<string, VirtualServer>> =>
@@ -116,6 +116,6 @@ export const loadedServers = async (): Promise<Map<string, VirtualServer>> =>
 /** `ipvsadm --restore` skips failing lines and still exits with 0, so any output is treated as a failure. */
 async function restore(lines: readonly string[]): Promise<void> {
   if (lines.length === 0) return;
-  const said = await runExecutable('sh', ['-c', 'exec ipvsadm --restore 2>&1'], `${lines.join('\n')}\n`);
-  if (said.trim()) throw new Error(`ipvsadm: ${said.trim().slice(0, 1_000)}`);
+  const output = await runExecutable('sh', ['-c', 'exec ipvsadm --restore 2>&1'], `${lines.join('\n')}\n`);
+  if (output.trim()) throw new Error(`ipvsadm: ${output.trim().slice(0, 1_000)}`);
 }

@@ -35,9 +35,9 @@ export async function openIpvs(table: string, refusing: ServiceRules): Promise<S
     throw new Error('another cluster of this machine has its IPVS: --service-driver nftables does without');
   for (const file of SETTINGS) await writeFile(file, '1');
   await runExecutable('ip', ['route', 'replace', 'local', 'default', 'dev', 'lo', 'table', ROUTES]);
-  const there = await runExecutable('ip', ['rule', 'list']);
+  const existing = await runExecutable('ip', ['rule', 'list']);
   for (const [priority, rule] of Object.entries(RULES))
-    if (!new RegExp(`^${priority}:`, 'm').test(there))
+    if (!new RegExp(`^${priority}:`, 'm').test(existing))
       await runExecutable('ip', ['rule', 'add', 'priority', priority, ...rule.split(' ')]);
   return new IpvsServiceRules(table, refusing);
 }

@@ -23,21 +23,21 @@ const OPTIONS: Readonly<Record<Protocol, string>> = { TCP: '-t', UDP: '-u', SCTP
 /** Returns the name in ipvsadm syntax, such as `-t 10.96.0.5:80`. */
 export const serverName = ({ address, protocol, port }: Place): string => `${OPTIONS[protocol]} ${address}:${port}`;
 
-const endName = ({ address, port }: ServiceEndpoint): string => `${address}:${port}`;
+const endpointName = ({ address, port }: ServiceEndpoint): string => `${address}:${port}`;
 
 /** Parses `/proc/net/ip_vs` into virtual servers, keyed by name. */
 export function serversIn(table: string): Map<string, VirtualServer> {
   const servers = new Map<string, VirtualServer>();
   let ends = new Map<string, LoadedEnd>();
   for (const line of table.split('\n').slice(3)) {
-    const [kind = '', place = '', , ...rest] = line.trim().split(/\s+/);
+    const [kind = '', address = '', , ...rest] = line.trim().split(/\s+/);
     if (kind === '->') {
-      const [weight, active, ending] = rest.map(Number);
-      ends.set(placeOf(place), { weight: weight!, connections: active! + ending! });
+      const [weight, active, inactive] = rest.map(Number);
+      ends.set(placeOf(address), { weight: weight!, connections: active! + inactive! });
     } else if (isProtocol(kind)) {
       ends = new Map();
       const affinitySeconds = rest[0] === 'persistent' ? Number(rest[1]) : 0;
-      servers.set(`${OPTIONS[kind]} ${placeOf(place)}`, { affinitySeconds, ends });
+      servers.set(`${OPTIONS[kind]} ${placeOf(address)}`, { affinitySeconds, ends });
     }
   }
   return servers;
@@ -56,15 +56,15 @@ const SERVING: LoadedEnd = { weight: 1, connections: 1 };
 const LEAVING: LoadedEnd = { weight: 0, connections: 1 };
 
 /**
- * Returns the desired virtual server for a frontend, given the current one (`there`), or undefined if it has no
+ * Returns the desired virtual server for a frontend, given the current one (`existing`), or undefined if it has no
  * endpoints. A removed endpoint drains: it gets no new connections and is deleted once the kernel reports none. UDP
  * flows never close, so UDP endpoints are deleted immediately.
  */
-export function serverAfter(front: Frontend, there: VirtualServer | undefined): VirtualServer | undefined {
-  const ends = new Map(front.ends.map((end) => [endName(end), SERVING]));
-  for (const [end, { weight, connections }] of there?.ends ?? [])
-    if (!ends.has(end) && front.protocol !== 'UDP' && weight + connections > 0) ends.set(end, LEAVING);
-  return ends.size > 0 ? { affinitySeconds: front.affinitySeconds ?? 0, ends } : undefined;
+export function serverAfter(frontend: Frontend, existing: VirtualServer | undefined): VirtualServer | undefined {
+  const ends = new Map(frontend.ends.map((end) => [endpointName(end), SERVING]));
+  for (const [end, { weight, connections }] of existing?.ends ?? [])
+    if (!ends.has(end) && frontend.protocol !== 'UDP' && weight + connections > 0) ends.set(end, LEAVING);
+  return ends.size > 0 ? { affinitySeconds: frontend.affinitySeconds ?? 0, ends } : undefined;
 }
 
 /** Returns the ipvsadm commands for an update. Serving endpoints come first, so that one is available at all times. */

@@ -40,8 +40,8 @@ export class GrpcKeyService implements KeyService {
     return clear;
   }
 
-  #error(why: string): Error {
-    return new Error(`KMS plugin ${JSON.stringify(this.config.name)} at ${this.config.socket} failed: ${why}`);
+  #error(reason: string): Error {
+    return new Error(`KMS plugin ${JSON.stringify(this.config.name)} at ${this.config.socket} failed: ${reason}`);
   }
 
   /** Opens a new connection for each call, because calls are rare. */
