@@ -3,10 +3,10 @@
  * the documentation, and `--beside COMMIT` compares with another build instead.
  */
 import { parseArgs } from 'node:util';
-import { type Figure, type Part, tableOf } from './harness/report.js';
+import { type Figure, type Benchmark, tableOf } from './harness/report.js';
 import { describeMachine, resultsPage, splitPage, writeResults } from './harness/results-page.js';
 
-const parts: Readonly<Record<string, () => Promise<Part>>> = {
+const parts: Readonly<Record<string, () => Promise<Benchmark>>> = {
   api: async () => (await import('./benchmarks/api.js')).api,
   watch: async () => (await import('./benchmarks/watch.js')).watch,
   rollout: async () => (await import('./benchmarks/rollout.js')).rollout,
@@ -17,7 +17,7 @@ const parts: Readonly<Record<string, () => Promise<Part>>> = {
   docker: async () => (await import('./benchmarks/docker.js')).docker,
   memory: async () => (await import('./benchmarks/memory.js')).memory,
   network: async () => (await import('./benchmarks/network.js')).network,
-  edge: async () => (await import('./benchmarks/ingress-proxy.js')).edge,
+  edge: async () => (await import('./benchmarks/ingress-proxy.js')).ingressProxy,
   start: async () => (await import('./benchmarks/start.js')).start,
   objects: async () => (await import('./benchmarks/objects.js')).manyObjects,
   definitions: async () => (await import('./benchmarks/definitions.js')).manyDefinitions,
@@ -37,12 +37,12 @@ async function main(args: readonly string[]): Promise<void> {
   if (values.beside === undefined) return runParts(asked, values.write);
   if (values.write) throw new Error('--write cannot be combined with --beside');
   const { beside } = await import('./beside/main.js');
-  const { besideParts } = await import('./beside/comparisons.js');
+  const { comparisons } = await import('./beside/comparisons.js');
   const options = {
     commit: values.beside,
     limitPercent: values.limit === undefined ? undefined : Number(values.limit),
   };
-  if (!areKnown(asked, besideParts)) return;
+  if (!areKnown(asked, comparisons)) return;
   if (!(await beside(asked, options, (text) => process.stderr.write(`${text}\n`)))) process.exitCode = 1;
 }
 

@@ -5,7 +5,7 @@
 import type { LmdbResult, LmdbRun } from '../bare/lmdb-commits.js';
 import { distributionOf, median } from '../harness/distribution.js';
 import { cpuMs } from '../harness/process-facts.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
 import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
@@ -28,9 +28,9 @@ const side = (): Side => ({ rates: [], latenciesMs: [], cpuMicros: [] });
 
 export async function api(say: (text: string) => void): Promise<readonly Figure[]> {
   const troupe = await TroupeServer.start();
-  const reader = Program.start('bare/reading-server');
-  const load = Program.start('load/create-load');
-  const lmdb = Program.start('bare/lmdb-commits');
+  const reader = Subprocess.start('bare/reading-server');
+  const load = Subprocess.start('load/create-load');
+  const lmdb = Subprocess.start('bare/lmdb-commits');
   try {
     const bareTarget = await reader.ask<Target>({});
     const figures: Figure[] = [];
@@ -57,7 +57,7 @@ export async function api(say: (text: string) => void): Promise<readonly Figure[
 }
 
 async function create(
-  load: Program,
+  load: Subprocess,
   target: Target,
   pid: number,
   kind: BodyKind,

@@ -5,9 +5,9 @@
 import { findServer } from '../../test/harness/debian-binary.js';
 import { NatsServer } from '../../test/harness/nats-server.js';
 import type { NatsAnswersRun } from '../bare/nats-answers.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
-import type { NatsAsksResult, NatsAsksRun } from '../load/nats-requests.js';
+import type { NatsRequestsResult, NatsRequestsRun } from '../load/nats-requests.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const measuredMs = 1_500;
@@ -22,11 +22,11 @@ export async function bus(say: (text: string) => void): Promise<readonly Figure[
     return [];
   }
   const server = await NatsServer.start();
-  const [answers, asks] = [Program.start('bare/nats-answers'), Program.start('load/nats-requests')];
+  const [answers, asks] = [Subprocess.start('bare/nats-answers'), Subprocess.start('load/nats-requests')];
   try {
     await answers.ask({ url: server.url } satisfies NatsAnswersRun);
     const measure = (way: Way, inFlight: number) =>
-      asks.ask<NatsAsksResult>({ url: server.url, way, inFlight, measuredMs } satisfies NatsAsksRun);
+      asks.ask<NatsRequestsResult>({ url: server.url, way, inFlight, measuredMs } satisfies NatsRequestsRun);
     return [...(await compare(1, measure, say)), ...(await compare(128, measure, say))];
   } finally {
     await Promise.all([answers.stop(), asks.stop()]);
@@ -36,12 +36,12 @@ export async function bus(say: (text: string) => void): Promise<readonly Figure[
 
 async function compare(
   inFlight: number,
-  measure: (way: Way, inFlight: number) => Promise<NatsAsksResult>,
+  measure: (way: Way, inFlight: number) => Promise<NatsRequestsResult>,
   say: (text: string) => void,
 ): Promise<Figure[]> {
-  const results: Record<Way, NatsAsksResult[]> = { bare: [], request: [], bus: [] };
+  const results: Record<Way, NatsRequestsResult[]> = { bare: [], request: [], bus: [] };
   for (let round = 0; round < rounds; round++) for (const way of ways) results[way].push(await measure(way, inFlight));
-  const mean = (way: Way, of: (result: NatsAsksResult) => number) =>
+  const mean = (way: Way, of: (result: NatsRequestsResult) => number) =>
     results[way].reduce((sum, result) => sum + of(result), 0) / rounds;
   const rate = (way: Way) => mean(way, (result) => result.perSecond);
   say(`${inFlight} in flight: ${ways.map((way) => `${way} ${perSecond(rate(way))}`).join(', ')}`);

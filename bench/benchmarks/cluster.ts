@@ -8,7 +8,7 @@ import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-proce
 import { distributionOf, median } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { cpuMs } from '../harness/process-facts.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
 import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
@@ -29,8 +29,8 @@ export async function cluster(say: (text: string) => void): Promise<readonly Fig
     say(why);
     return [];
   }
-  const load = Program.start('load/create-load');
-  const bare = Program.start('bare/redis-commits');
+  const load = Subprocess.start('load/create-load');
+  const bare = Subprocess.start('bare/redis-commits');
   const embedded = await TroupeServer.start();
   const processes = await ClusterProcesses.start({ hosts: 1 });
   try {
@@ -79,7 +79,7 @@ function cpuOf({ gateway, nats, redis, hosts }: ClusterProcesses): number[] {
   return [gateway, nats, redis, ...hosts].map(({ pid }) => cpuMs(pid));
 }
 
-async function creates(load: Program, target: Target): Promise<CreateResult> {
+async function creates(load: Subprocess, target: Target): Promise<CreateResult> {
   const result = await load.ask<CreateResult>({ target, ...run } satisfies CreateRun);
   if (result.failed > 0) throw new Error(`${result.failed} creates were rejected`);
   return result;
@@ -111,7 +111,7 @@ function figuresOf(hosts: number, ours: number[], own: number[], limits: number[
 /** The longest that any of 16 creates in flight waited, per kill. The bare limit is the lease: nobody may claim a shard before it has ended. */
 async function failOver(
   processes: ClusterProcesses,
-  load: Program,
+  load: Subprocess,
   target: Target,
   say: (text: string) => void,
 ): Promise<Figure> {

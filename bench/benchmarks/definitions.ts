@@ -5,7 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { median } from '../harness/distribution.js';
 import { memoryOf } from '../harness/process-facts.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
 import { TroupeServer } from '../harness/troupe-server.js';
 import { pathOf } from '../load/bodies.js';
@@ -45,9 +45,9 @@ export async function manyDefinitions(say: (text: string) => void): Promise<read
   const none: Side = { troupe: await TroupeServer.start(), rates: noRates() };
   const all: Side = { troupe: await TroupeServer.start(), rates: noRates() };
   const programs = {
-    create: Program.start('load/create-load'),
-    verb: Program.start('load/verb-load'),
-    watch: Program.start('load/watch-load'),
+    create: Subprocess.start('load/create-load'),
+    verb: Subprocess.start('load/verb-load'),
+    watch: Subprocess.start('load/watch-load'),
   };
   try {
     const weight = memoryOf(all.troupe.pid).pssMb;
@@ -113,14 +113,14 @@ async function defined({ target }: TroupeServer): Promise<{ createdMs: number; d
 }
 
 async function filled({ target }: TroupeServer): Promise<void> {
-  const fill = Program.start('load/fill');
+  const fill = Subprocess.start('load/fill');
   await fill.ask({ target, objects: pods, kind: 'pod' } satisfies FillRun);
   await fill.stop();
 }
 
 async function measure(
   { troupe: { target }, rates }: Side,
-  programs: Readonly<Record<'create' | 'verb' | 'watch', Program>>,
+  programs: Readonly<Record<'create' | 'verb' | 'watch', Subprocess>>,
   isWarmUp: boolean,
 ): Promise<void> {
   const took = async (name: Asked, rate: Promise<number>) => {
@@ -156,7 +156,7 @@ async function newest(target: VerbRun['target']): Promise<string> {
   return list.metadata.resourceVersion;
 }
 
-async function rateOf(program: Program, target: VerbRun['target'], verb: Verb): Promise<number> {
+async function rateOf(program: Subprocess, target: VerbRun['target'], verb: Verb): Promise<number> {
   const { perSecond: rate, failed } = await program.ask<VerbResult>({
     target,
     verb,

@@ -7,12 +7,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { openForWriter, PIPE_FILE } from '../../node-agent/ingress-proxy/requests/request-pipe.js';
 import { ProxySockets } from '../../node-agent/ingress-proxy/haproxy/proxy-sockets.js';
 import { findServer } from '../../test/harness/debian-binary.js';
-import { anIngress, aService, edgeTable } from '../../test/harness/ingress-fixtures.js';
-import { EdgeStand } from '../../test/harness/ingress-proxy-fixture.js';
+import { anIngress, aService, routingTableOf } from '../../test/harness/ingress-fixtures.js';
+import { IngressProxyFixture } from '../../test/harness/ingress-proxy-fixture.js';
 import { freePort } from '../../test/harness/nats-server.js';
 import { intervalOf } from '../../test/harness/ratio-interval.js';
 import { pageAt, proxyAt, startBare } from '../ingress-proxy/bare-haproxy.js';
-import { askForPages } from '../ingress-proxy/keep-alive-load.js';
+import { requestPages } from '../ingress-proxy/keep-alive-load.js';
 import { type ManyHosts, manyHosts } from '../ingress-proxy/many-hosts.js';
 import { distributionOf, median } from '../harness/distribution.js';
 import { cpuMicros } from '../harness/process-facts.js';
@@ -35,7 +35,7 @@ interface Round {
 }
 
 const table = (port: number) =>
-  edgeTable({
+  routingTableOf({
     ingresses: {
       'shop/cart': anIngress(`
 ingressClassName: troupe
@@ -52,7 +52,7 @@ rules: [{ host: ${HOST}, http: { paths: [{ path: /cart, pathType: Prefix, backen
     ],
   });
 
-export async function edge(say: (text: string) => void): Promise<readonly Figure[]> {
+export async function ingressProxy(say: (text: string) => void): Promise<readonly Figure[]> {
   const { binary: program } = findServer('haproxy');
   if (program === undefined) return [{ name: 'Ingress proxy', value: 'skipped', note: 'haproxy is not installed' }];
   // A terminal's signals reach no HAProxy; these are ended at the exit.
@@ -66,7 +66,7 @@ export async function edge(say: (text: string) => void): Promise<readonly Figure
     readerOf(folder),
   ];
   const awake = setInterval(() => {}, WARM_MS); // The timers of the driver's clock keep no process.
-  const stand = await EdgeStand.open(program);
+  const stand = await IngressProxyFixture.open(program);
   try {
     await stand.serve(table(page));
     bareOnes.push(readerOf(stand.folder));
@@ -120,7 +120,7 @@ async function workerOf(folder: string): Promise<number> {
 
 async function measured(port: number, pid: number, forMs: number): Promise<Round> {
   const before = cpuMicros(pid);
-  const { answers, seconds, latenciesMs } = await askForPages(port, HOST, CLIENTS, forMs);
+  const { answers, seconds, latenciesMs } = await requestPages(port, HOST, CLIENTS, forMs);
   return {
     perSecond: answers / seconds,
     cpuMicros: (cpuMicros(pid) - before) / answers,

@@ -6,9 +6,9 @@ import { rmSync } from 'node:fs';
 import { ageStore } from '../harness/aged-store.js';
 import { median } from '../harness/distribution.js';
 import { memoryOf } from '../harness/process-facts.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms } from '../harness/report.js';
-import { newDataFolder, TroupeServer } from '../harness/troupe-server.js';
+import { newDataDirectory, TroupeServer } from '../harness/troupe-server.js';
 import type { FillRun } from '../load/fill.js';
 import { pathOf } from '../load/bodies.js';
 import { H2Connection } from '../load/h2-connection.js';
@@ -22,10 +22,10 @@ const selector = '?labelSelector=tier%3Dconfig&limit=500';
 const mb = (value: number) => `${Math.round(value)} MB`;
 
 export async function manyObjects(say: (text: string) => void): Promise<readonly Figure[]> {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   try {
     const filled = await TroupeServer.start({ data, nodeFlags: ['--trace-gc'] });
-    const load = Program.start('load/fill');
+    const load = Subprocess.start('load/fill');
     await load.ask({ target: filled.target, objects } satisfies FillRun);
     await asked(filled, `${pathOf.configmap}${selector}`);
     const afterFill = memoryOf(filled.pid);

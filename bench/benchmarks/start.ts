@@ -5,9 +5,9 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { median, distributionOf } from '../harness/distribution.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms } from '../harness/report.js';
-import { newDataFolder, TroupeServer } from '../harness/troupe-server.js';
+import { newDataDirectory, TroupeServer } from '../harness/troupe-server.js';
 import type { FillRun } from '../load/fill.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
@@ -39,9 +39,9 @@ async function readyMs(data?: string): Promise<number> {
 }
 
 async function filledFolder(): Promise<string> {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   const troupe = await TroupeServer.start({ data });
-  const load = Program.start('load/fill');
+  const load = Subprocess.start('load/fill');
   await load.ask({ target: troupe.target, objects } satisfies FillRun);
   await Promise.all([load.stop(), troupe.stop()]);
   return data;

@@ -1,7 +1,7 @@
 /** Measures 1,000 watchers over TLS: events per second under load, and event latency at 100 changes per second. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Distribution, distributionOf, median } from '../harness/distribution.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
 import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
@@ -20,10 +20,10 @@ const writersInFlight = 16;
 
 interface Programs {
   readonly troupe: TroupeServer;
-  readonly bare: Program;
-  readonly watch: Program;
-  readonly load: Program;
-  readonly paced: Program;
+  readonly bare: Subprocess;
+  readonly watch: Subprocess;
+  readonly load: Subprocess;
+  readonly paced: Subprocess;
 }
 
 export async function watch(say: (text: string) => void): Promise<readonly Figure[]> {
@@ -32,10 +32,10 @@ export async function watch(say: (text: string) => void): Promise<readonly Figur
     // A server of its own for each: what one has stored is the other's list.
     const programs: Programs = {
       troupe: await TroupeServer.start(),
-      bare: Program.start('bare/watch-server'),
-      watch: Program.start('load/watch-load'),
-      load: Program.start('load/create-load'),
-      paced: Program.start('load/paced-load'),
+      bare: Subprocess.start('bare/watch-server'),
+      watch: Subprocess.start('load/watch-load'),
+      load: Subprocess.start('load/create-load'),
+      paced: Subprocess.start('load/paced-load'),
     };
     try {
       figures.push(...(await measure(protocol, programs, say)));
@@ -62,7 +62,7 @@ async function measure(protocol: 'h2' | 'h1', programs: Programs, say: (text: st
 }
 
 async function watching<T>(
-  program: Program,
+  program: Subprocess,
   protocol: 'h2' | 'h1',
   target: Target,
   work: () => Promise<T>,

@@ -5,12 +5,12 @@
 import { commitsOf } from '../harness/commits.js';
 import { median } from '../harness/distribution.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms } from '../harness/report.js';
 import { SimulatedCluster } from '../harness/simulated-cluster.js';
 import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
-import { KubernetesCluster, missingPrograms } from '../kubernetes/kubernetes-cluster.js';
+import { KubernetesCluster, missingBinaries } from '../kubernetes/kubernetes-cluster.js';
 import type { KubeletsRun } from '../kubernetes/stand-in-kubelets.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { type Workload, workloadsOf } from '../load/workloads.js';
@@ -42,7 +42,7 @@ interface Life {
 }
 
 export async function workloads(say: (text: string) => void): Promise<readonly Figure[]> {
-  const missing = missingPrograms();
+  const missing = missingBinaries();
   if (missing.length > 0) say(`skipping the comparison with Kubernetes: not found on the PATH: ${missing.join(', ')}`);
   const [ours, alike, theirs, bare]: [Life[], Life[], Life[], number[]] = [[], [], [], []];
   for (let round = 1; round <= rounds; round++) {
@@ -70,7 +70,7 @@ export async function workloads(say: (text: string) => void): Promise<readonly F
 /** Its control plane alone, as that of Kubernetes is measured: with the same stand-ins for kubelets, of which no heartbeats are expected. */
 async function startWithStandIns(): Promise<Cluster> {
   const troupe = await TroupeServer.start({ upFlags: ['--node-monitor-grace-period', '600m'] });
-  const kubelets = Program.start('kubernetes/stand-in-kubelets');
+  const kubelets = Subprocess.start('kubernetes/stand-in-kubelets');
   const run: KubeletsRun = { target: troupe.target, nodes: scale.nodes, hasFirst: true };
   await kubelets.ask(run);
   return { target: troupe.target, pids: [troupe.pid], stop: () => kubelets.stop().then(() => troupe.stop()) };

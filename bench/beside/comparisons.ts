@@ -17,7 +17,7 @@ export interface Session {
   end(): Promise<void>;
 }
 
-export interface BesidePart {
+export interface Comparison {
   /** How often the builds take turns in a round: what disturbs the machine shall hit both. */
   readonly turns: number;
   /** Where rounds are long. */
@@ -35,7 +35,7 @@ const each = (measure: (root: string) => Promise<Measured>) => async (root: stri
   end: async () => {},
 });
 
-export const besideParts: Readonly<Record<string, BesidePart>> = {
+export const comparisons: Readonly<Record<string, Comparison>> = {
   creates: { turns: 8, open: creating },
   gets: { turns: 8, open: (root) => getting(root) },
   users: { turns: 8, open: asUser },

@@ -6,8 +6,8 @@ import { type OwnEngine, startTestEngine } from '../../tools/test-runner/test-en
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { putBusyboxImage } from '../../node-agent/containers/docker-local-image.js';
 import { ownRoot } from '../../test/harness/checkout.js';
-import { Program } from '../harness/subprocess.js';
-import { newDataFolder } from '../harness/troupe-server.js';
+import { Subprocess } from '../harness/subprocess.js';
+import { newDataDirectory } from '../harness/troupe-server.js';
 import type { PodsRun } from '../load/running-pods.js';
 import { CpuAccount } from './cpu-account.js';
 import { treeOf } from './process-tree.js';
@@ -29,7 +29,7 @@ export interface DockerServer {
 export class DockerMachine {
   readonly serverCpu = new CpuAccount();
   readonly engineCpu = new CpuAccount();
-  readonly #folder = newDataFolder();
+  readonly #folder = newDataDirectory();
   #pods = 0;
 
   private constructor(
@@ -57,7 +57,7 @@ export class DockerMachine {
   async startServer(): Promise<DockerServer> {
     const server = await ReleasedServer.start(this.root, { under: this.under, onDocker: this.#folder });
     this.serverCpu.add(treeOf(server.pid));
-    const load = Program.startUnder(this.own.entering, 'load/running-pods');
+    const load = Subprocess.startUnder(this.own.entering, 'load/running-pods');
     const { pid, target } = server;
     const runPods = (to: number) => {
       const run: PodsRun = { target, image, from: this.#pods, to };

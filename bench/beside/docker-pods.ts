@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { memoryOf } from '../harness/process-facts.js';
 import { DockerMachine, type DockerServer } from './docker-machine.js';
-import type { BesidePart, Measured } from './comparisons.js';
+import type { Comparison, Measured } from './comparisons.js';
 import { treeOf } from './process-tree.js';
 
 const podsMax = 100;
@@ -43,7 +43,7 @@ async function close(): Promise<void> {
 }
 
 /** Pods are only removed when the machine is full: each removal takes as long as a start, and measures nothing. */
-export const startingPods: BesidePart = {
+export const startingPods: Comparison = {
   turns: startTurns,
   roundsMax: 10,
   close,
@@ -74,7 +74,7 @@ export const startingPods: BesidePart = {
 };
 
 /** Servers stay from round to round, since each needs a minute until it rests. A round's minute begins at once, not in its turn: so both builds have the same. */
-export const idlingPods: BesidePart = {
+export const idlingPods: Comparison = {
   turns: 1,
   roundsMax: 5,
   close,

@@ -1,6 +1,6 @@
 /** Sessions of a server under load. The first load of each kind warms it up. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import type { BodyKind } from '../load/bodies.js';
 import type { CreateResult, CreateRun } from '../load/create-load.js';
@@ -66,7 +66,7 @@ export async function creatingOne(
   { name = named[kind], open = asItIs }: LoadOptions = {},
 ): Promise<Session & { warmUp(): Promise<unknown> }> {
   const { server, target } = await open(root);
-  const load = Program.start('load/create-load');
+  const load = Subprocess.start('load/create-load');
   const create = async (count: number) => {
     const run: CreateRun = { target, kind, inFlight, warmUpCount: count, measuredMs: 0 };
     const { all, failed } = await load.ask<CreateResult>(run);
@@ -75,7 +75,7 @@ export async function creatingOne(
   return {
     warmUp: () => create(warmUpCount),
     measure: async () => ({ [`${name}, ${costUnit}`]: await perUnit(server, () => create(measuredCount)) }),
-    end: () => ended(server, load),
+    end: () => stopServerAndLoad(server, load),
   };
 }
 
@@ -84,7 +84,7 @@ export async function getting(
   { name = 'get of a ConfigMap', open = asItIs }: LoadOptions = {},
 ): Promise<Session> {
   const { server, target } = await open(root);
-  const load = Program.start('load/verb-load');
+  const load = Subprocess.start('load/verb-load');
   const ask = async (verb: VerbRun['verb'], countMax: number) => {
     const run: VerbRun = { target, verb, countMax, measuredMs: loadMaxMs };
     const { count, failed } = await load.ask<VerbResult>(run);
@@ -96,7 +96,7 @@ export async function getting(
     measure: async () => ({
       [`${name}, ${costUnit}`]: await perUnit(server, () => ask('get', measuredReads)),
     }),
-    end: () => ended(server, load),
+    end: () => stopServerAndLoad(server, load),
   };
 }
 
@@ -143,6 +143,6 @@ export function done(count: number, failed: number): number {
   return count;
 }
 
-export async function ended(server: ReleasedServer, load: Program): Promise<void> {
+export async function stopServerAndLoad(server: ReleasedServer, load: Subprocess): Promise<void> {
   await Promise.all([load.stop(), server.kill()]);
 }

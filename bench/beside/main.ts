@@ -4,7 +4,7 @@ import { type Figure, tableOf } from '../harness/report.js';
 import { inTurns } from '../harness/turns.js';
 import { buildOf, ownRoot } from '../../test/harness/checkout.js';
 import { type Interval, intervalOf, isNarrow, verdictOf } from '../../test/harness/ratio-interval.js';
-import { type BesidePart, besideParts, type Measured, type Session } from './comparisons.js';
+import { type Comparison, comparisons, type Measured, type Session } from './comparisons.js';
 
 export interface BesideOptions {
   readonly commit: string;
@@ -35,12 +35,12 @@ export async function beside(
   const limit = limitPercent === undefined ? Infinity : 1 + limitPercent / 100;
   const compared: Compared[] = [];
   try {
-    for (const name of names.length > 0 ? names : Object.keys(besideParts)) {
+    for (const name of names.length > 0 ? names : Object.keys(comparisons)) {
       say(name);
-      compared.push(...(await compare(besideParts[name]!, other, say)));
+      compared.push(...(await compare(comparisons[name]!, other, say)));
     }
   } finally {
-    for (const part of Object.values(besideParts)) await part.close?.();
+    for (const part of Object.values(comparisons)) await part.close?.();
   }
   process.stdout.write(
     `\n${tableOf(
@@ -52,7 +52,7 @@ export async function beside(
 }
 
 /** Until all intervals are narrow, or the rounds are over. */
-async function compare(part: BesidePart, other: string, say: (text: string) => void): Promise<Compared[]> {
+async function compare(part: Comparison, other: string, say: (text: string) => void): Promise<Compared[]> {
   const rounds: Round[] = [];
   for (;;) {
     rounds.push(await roundOf(part, other, rounds.length % 2 === 1));
@@ -73,7 +73,7 @@ interface Turn {
 type Round = readonly Turn[];
 
 /** Both builds run, and are measured in turns. Who goes first changes with each turn, as the machine's speed drifts. */
-async function roundOf(part: BesidePart, other: string, ownFirst: boolean): Promise<Round> {
+async function roundOf(part: Comparison, other: string, ownFirst: boolean): Promise<Round> {
   const sessions = new Map<string, Session>();
   try {
     const roots = ownFirst ? [ownRoot, other] : [other, ownRoot];

@@ -5,7 +5,7 @@ import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { targetOf } from '../harness/kubeconfig.js';
 import type { Target } from '../harness/target.js';
-import { newDataFolder } from '../harness/troupe-server.js';
+import { newDataDirectory } from '../harness/troupe-server.js';
 import { killTree, treeOf } from './process-tree.js';
 
 export interface StartOptions {
@@ -30,7 +30,7 @@ export class ReleasedServer {
   };
 
   private constructor(root: string, { nodes = 1, under = [], founded, onDocker }: StartOptions) {
-    this.#folder = onDocker ?? newDataFolder();
+    this.#folder = onDocker ?? newDataDirectory();
     this.#isOnDocker = onDocker !== undefined;
     if (founded !== undefined) cpSync(founded, this.#folder, { recursive: true });
     const up = [path.join(root, 'cli', 'bootstrap.cjs'), 'up', '--data', this.#folder, '--api', '127.0.0.1:0'];

@@ -1,13 +1,13 @@
 /** scheduler_perf's SchedulingBasic on 500 nodes: from the first create until all pods are bound. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { PodCounter } from '../load/pod-counter.js';
 import type { PodResult, PodRun } from '../load/pod-load.js';
 import { post } from '../load/request.js';
 import { nodeOf, podOf } from '../scheduler/templates.js';
 import { costUnit } from './cost.js';
-import { done, ended, perUnit } from './loads.js';
+import { done, stopServerAndLoad, perUnit } from './loads.js';
 import type { Measured } from './comparisons.js';
 import { ReleasedServer } from './released-server.js';
 
@@ -21,7 +21,7 @@ const deadlineMs = 20_000;
 export async function schedulingCost(root: string): Promise<Measured> {
   const server = await ReleasedServer.start(root);
   const connection = await H2Connection.open(server.target);
-  const load = Program.start('load/pod-load');
+  const load = Subprocess.start('load/pod-load');
   try {
     await Promise.all(Array.from({ length: nodes }, (_, i) => post(connection, '/api/v1/nodes', nodeOf(`perf-${i}`))));
     const pods = new PodCounter(connection, '"nodeName":"');
@@ -37,7 +37,7 @@ export async function schedulingCost(root: string): Promise<Measured> {
     return { [`SchedulingBasic, ${costUnit} a pod`]: await inTime(all) };
   } finally {
     connection.close();
-    await ended(server, load);
+    await stopServerAndLoad(server, load);
   }
 }
 

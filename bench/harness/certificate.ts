@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { makeCertificate } from '../../gateway/access/certificate.js';
 
-export interface TlsParts {
+export interface TlsCredentials {
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
@@ -11,11 +11,11 @@ export interface TlsParts {
 const DAY_MS = 86_400_000;
 
 /** One authority; its server, and a client that it knows. */
-export function makeCertificates(): { server: TlsParts; client: TlsParts } {
+export function makeCertificates(): { server: TlsCredentials; client: TlsCredentials } {
   const now = Date.now();
   const times = { notBeforeMs: now - DAY_MS, notAfterMs: now + DAY_MS };
   const ca = makeCertificate({ commonName: 'bench', use: 'ca', serial: randomBytes(16), ...times });
-  const issued = (use: 'server' | 'client'): TlsParts => {
+  const issued = (use: 'server' | 'client'): TlsCredentials => {
     const request = {
       commonName: use,
       organizations: ['bench'],

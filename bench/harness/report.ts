@@ -11,7 +11,7 @@ export interface Figure {
   readonly note?: string;
 }
 
-export type Part = (say: (text: string) => void) => Promise<readonly Figure[]>;
+export type Benchmark = (say: (text: string) => void) => Promise<readonly Figure[]>;
 
 /** `limit` is the title of what the figures are held against. */
 export function tableOf(figures: readonly Figure[], limit = 'baseline'): string {

@@ -6,7 +6,7 @@ import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-proce
 import type { RedisCommitsResult, RedisCommitsRun } from '../bare/redis-commits.js';
 import { targetOf } from './kubeconfig.js';
 import { cpuMs } from './process-facts.js';
-import { Program } from './subprocess.js';
+import { Subprocess } from './subprocess.js';
 import type { Target } from './target.js';
 
 export class SimulatedCluster {
@@ -40,7 +40,7 @@ export class SimulatedCluster {
 
   /** The baseline of the store: how many objects of this size the cluster's Redis alone commits per second. */
   async measureBareCommits(bodyBytes: number): Promise<number> {
-    const program = Program.start('bare/redis-commits');
+    const program = Subprocess.start('bare/redis-commits');
     const run: RedisCommitsRun = { port: this.processes.redis.port, bodyBytes, inFlight: 64, measuredMs: 2_000 };
     try {
       return (await program.ask<RedisCommitsResult>(run)).perSecond;

@@ -4,20 +4,20 @@ import { fileURLToPath } from 'node:url';
 
 type Reply = { readonly result: unknown } | { readonly error: string };
 
-export class Program {
+export class Subprocess {
   private constructor(private readonly child: ChildProcess) {}
 
   /** `name` is a compiled file below bench/, e.g. `load/create-load`; `flags` are Node's. */
-  static start(name: string, flags: readonly string[] = []): Program {
+  static start(name: string, flags: readonly string[] = []): Subprocess {
     const file = fileURLToPath(new URL(`../${name}.js`, import.meta.url));
-    return new Program(fork(file, [], { serialization: 'advanced', execArgv: [...flags] }));
+    return new Subprocess(fork(file, [], { serialization: 'advanced', execArgv: [...flags] }));
   }
 
   /** The same with `entering` before Node's command, such as an `nsenter` that becomes it. */
-  static startUnder([execPath, ...entering]: readonly string[], name: string): Program {
+  static startUnder([execPath, ...entering]: readonly string[], name: string): Subprocess {
     const file = fileURLToPath(new URL(`../${name}.js`, import.meta.url));
     const execArgv = [...entering, process.execPath];
-    return new Program(fork(file, [], { serialization: 'advanced', execPath, execArgv }));
+    return new Subprocess(fork(file, [], { serialization: 'advanced', execPath, execArgv }));
   }
 
   get pid(): number {

@@ -46,7 +46,7 @@ export class TroupeServer {
     upFlags = [],
   }: ServerOptions = {}): Promise<TroupeServer> {
     if (!existsSync(program)) throw new Error(`${program} is missing: npm run build`);
-    const folder = data ?? newDataFolder();
+    const folder = data ?? newDataDirectory();
     const flags = [
       '--data',
       folder,
@@ -118,6 +118,6 @@ export class TroupeServer {
   }
 }
 
-export function newDataFolder(): string {
+export function newDataDirectory(): string {
   return mkdtempSync(path.join(tmpdir(), 'troupe-bench-'));
 }

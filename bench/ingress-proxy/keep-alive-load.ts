@@ -8,7 +8,7 @@ export interface PageLoad {
 }
 
 /** Rejects where an answer isn't as long as the first, as an error's would be. */
-export async function askForPages(port: number, host: string, clients: number, forMs: number): Promise<PageLoad> {
+export async function requestPages(port: number, host: string, clients: number, forMs: number): Promise<PageLoad> {
   const request = `GET /cart HTTP/1.1\r\nHost: ${host}\r\nUser-Agent: bench\r\n\r\n`;
   const latenciesMs: number[] = [];
   const startMs = performance.now();

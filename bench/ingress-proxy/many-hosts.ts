@@ -1,7 +1,7 @@
 /** 5,000 hosts with certificates of their own: HAProxy's memory, and how long a change takes. */
 import type { ProxyFilters } from '../../networking/proxy/proxy-filters.js';
 import type { VirtualHost, RoutingTable } from '../../networking/proxy/routing-table.js';
-import { certificateFor, type EdgeStand } from '../../test/harness/ingress-proxy-fixture.js';
+import { certificateFor, type IngressProxyFixture } from '../../test/harness/ingress-proxy-fixture.js';
 import { memoryOf } from '../harness/process-facts.js';
 
 export interface ManyHosts {
@@ -17,7 +17,7 @@ export interface ManyHosts {
 }
 
 export async function manyHosts(
-  stand: EdgeStand,
+  stand: IngressProxyFixture,
   count: number,
   workerOf: (folder: string) => Promise<number>,
 ): Promise<ManyHosts> {

@@ -5,38 +5,38 @@ import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
-import { newDataFolder } from '../harness/troupe-server.js';
+import { newDataDirectory } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
-import { flagsOf, type KubernetesProgram, kubernetesPrograms, prepareFolder } from './kubernetes-flags.js';
+import { flagsOf, type KubernetesBinary, kubernetesBinaries, prepareDirectory } from './kubernetes-flags.js';
 import type { KubeletsRun } from './stand-in-kubelets.js';
 
 const START_MAX_MS = 300_000;
 const LOOK_MS = 500;
 
 /** Those that are not on the PATH. */
-export function missingPrograms(): readonly string[] {
+export function missingBinaries(): readonly string[] {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter);
-  return kubernetesPrograms.filter((name) => !folders.some((folder) => existsSync(path.join(folder, name))));
+  return kubernetesBinaries.filter((name) => !folders.some((folder) => existsSync(path.join(folder, name))));
 }
 
 export class KubernetesCluster {
-  readonly #children = new Map<KubernetesProgram, ChildProcess>();
-  #kubelets: Program | undefined;
+  readonly #children = new Map<KubernetesBinary, ChildProcess>();
+  #kubelets: Subprocess | undefined;
 
   private constructor(
     private readonly folder: string,
     readonly target: Target,
-    private readonly flags: Readonly<Record<KubernetesProgram, readonly string[]>>,
+    private readonly flags: Readonly<Record<KubernetesBinary, readonly string[]>>,
   ) {}
 
   /** Resolves once its scheduler has placed a pod, so that it knows the nodes. Rejects, with the end of its log, where a program ends first. */
   static async start(nodes: number): Promise<KubernetesCluster> {
-    const folder = newDataFolder();
+    const folder = newDataDirectory();
     const [api = 0, etcd = 0, peer = 0] = await freePorts(3);
-    const cluster = new KubernetesCluster(folder, prepareFolder(folder, api), flagsOf(folder, { api, etcd, peer }));
+    const cluster = new KubernetesCluster(folder, prepareDirectory(folder, api), flagsOf(folder, { api, etcd, peer }));
     try {
       await cluster.#start(nodes);
       return cluster;
@@ -58,12 +58,12 @@ export class KubernetesCluster {
     this.#run('kube-controller-manager');
     this.#run('kube-scheduler');
     await this.#untilThereIs('/api/v1/namespaces/default/serviceaccounts/default');
-    this.#kubelets = Program.start('kubernetes/stand-in-kubelets');
+    this.#kubelets = Subprocess.start('kubernetes/stand-in-kubelets');
     const run: KubeletsRun = { target: this.target, nodes };
     await this.#kubelets.ask(run);
   }
 
-  #run(name: KubernetesProgram): void {
+  #run(name: KubernetesBinary): void {
     const log = openSync(this.#logOf(name), 'w');
     const child = spawn(name, this.flags[name], { stdio: ['ignore', log, log] });
     closeSync(log);
@@ -73,7 +73,7 @@ export class KubernetesCluster {
     this.#children.set(name, child);
   }
 
-  #logOf(name: KubernetesProgram): string {
+  #logOf(name: KubernetesBinary): string {
     return path.join(this.folder, `${name}.log`);
   }
 

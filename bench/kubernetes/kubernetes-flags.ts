@@ -4,8 +4,8 @@ import path from 'node:path';
 import { makeCertificates } from '../harness/certificate.js';
 import type { Target } from '../harness/target.js';
 
-export const kubernetesPrograms = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
-export type KubernetesProgram = (typeof kubernetesPrograms)[number];
+export const kubernetesBinaries = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+export type KubernetesBinary = (typeof kubernetesBinaries)[number];
 
 export interface Ports {
   readonly api: number;
@@ -18,7 +18,7 @@ const HOST = '127.0.0.1';
 const WORKERS = 16;
 
 /** Writes the files that the flags name. */
-export function prepareFolder(folder: string, port: number): Target {
+export function prepareDirectory(folder: string, port: number): Target {
   const { server, client } = makeCertificates();
   const cluster = {
     server: `https://${HOST}:${port}`,
@@ -45,7 +45,7 @@ export function prepareFolder(folder: string, port: number): Target {
   return { host: HOST, port, ...client };
 }
 
-export function flagsOf(folder: string, ports: Ports): Record<KubernetesProgram, readonly string[]> {
+export function flagsOf(folder: string, ports: Ports): Record<KubernetesBinary, readonly string[]> {
   const file = (name: string) => path.join(folder, name);
   const [etcd, peer] = [`http://${HOST}:${ports.etcd}`, `http://${HOST}:${ports.peer}`];
   const ofClients = [

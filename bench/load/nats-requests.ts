@@ -6,14 +6,14 @@ import { SystemTurn } from '../../runtime/process/turn.js';
 import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { answerParent } from '../harness/subprocess.js';
 
-export interface NatsAsksRun {
+export interface NatsRequestsRun {
   readonly url: string;
   readonly way: 'bare' | 'request' | 'bus';
   readonly inFlight: number;
   readonly measuredMs: number;
 }
 
-export interface NatsAsksResult {
+export interface NatsRequestsResult {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -22,7 +22,7 @@ export interface NatsAsksResult {
 const body = 'x'.repeat(400);
 const subjects = 4;
 
-answerParent(async ({ url, way, inFlight, measuredMs }: NatsAsksRun): Promise<NatsAsksResult> => {
+answerParent(async ({ url, way, inFlight, measuredMs }: NatsRequestsRun): Promise<NatsRequestsResult> => {
   const nats = await connect({ servers: url });
   const bus = await connectNatsBus({
     cluster: 'bench',
@@ -43,7 +43,7 @@ answerParent(async ({ url, way, inFlight, measuredMs }: NatsAsksRun): Promise<Na
 
 type AskOnce = (number: number) => Promise<unknown>;
 
-async function load(ask: AskOnce, inFlight: number, measuredMs: number): Promise<NatsAsksResult> {
+async function load(ask: AskOnce, inFlight: number, measuredMs: number): Promise<NatsRequestsResult> {
   const startedAt = performance.now();
   const took: number[] = [];
   let number = 0;

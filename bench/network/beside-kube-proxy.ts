@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { TroupeServer } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { post, put } from '../load/request.js';
-import { aService, endsOf, SERVICES } from './shop-services.js';
+import { aService, endpointSliceOf, SERVICES } from './shop-services.js';
 
 export interface KubeProxyTimes {
   /** From its start until all are in force. */
@@ -36,7 +36,7 @@ const slice = (i: number, count: number) => ({
   metadata: { name: `web-${i}`, labels: { 'kubernetes.io/service-name': `web-${i}` } },
   addressType: 'IPv4',
   ports: [{ name: '', protocol: 'TCP', port: 8_080 }],
-  endpoints: endsOf(i, count).ends.map(({ addresses }) => ({ addresses, conditions: { ready: true } })),
+  endpoints: endpointSliceOf(i, count).ends.map(({ addresses }) => ({ addresses, conditions: { ready: true } })),
 });
 
 /** Its log says when it is done: to ask the kernel takes seconds where there are so many rules. */

@@ -2,13 +2,13 @@
 import { DnsServer } from '../../node-agent/dns/dns-server.js';
 import { FeedRecords, type FeedItems } from '../../node-agent/dns/feed-records.js';
 import { Resolver } from '../../node-agent/dns/resolver.js';
-import { aService, endsOf, key, SERVICES } from './shop-services.js';
+import { aService, endpointSliceOf, key, SERVICES } from './shop-services.js';
 
 const fixed = <Item>(items: ReadonlyMap<string, Item>): FeedItems<Item> => ({ items, onChange: () => () => {} });
 const all = Array.from({ length: SERVICES }, (_, i) => i);
 const feeds = {
   services: fixed(new Map(all.map((i) => [key(i), aService(i)]))),
-  ends: fixed(new Map(all.map((i) => [key(i), endsOf(i, 3)]))),
+  ends: fixed(new Map(all.map((i) => [key(i), endpointSliceOf(i, 3)]))),
   namespaces: fixed(new Map([['shop', true as const]])),
 };
 const resolver = new Resolver({

@@ -16,7 +16,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import type { Frontend } from '../../networking/services/frontends.js';
 import { ClusterProcesses } from '../../test/harness/cluster-processes.js';
-import { ModelledRules, noPrograms } from '../../test/simulation/modelled-services.js';
+import { ModelledRules, noListeners } from '../../test/simulation/modelled-services.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { post, put } from '../load/request.js';
@@ -79,7 +79,7 @@ async function follow(url: string, name: string, address: string, real?: Service
     feeds: agent.feeds,
     rules: new TimedRules(name, real),
     place: { node: name, addresses: [address] },
-    ports: new MachinePorts(noPrograms(address)),
+    ports: new MachinePorts(noListeners(address)),
     checks: { isHealthy: false, note() {}, stop() {} },
     flows: { end() {}, stop() {} },
     clock: ports.clock,

@@ -17,7 +17,7 @@ import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-f
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
 import { memoryOf } from '../harness/process-facts.js';
 import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
-import { aService, addressAt, endsOf, key, SERVICES } from './shop-services.js';
+import { aService, addressAt, endpointSliceOf, key, SERVICES } from './shop-services.js';
 
 export interface ManyServices {
   readonly loadMs: number;
@@ -101,7 +101,12 @@ const follower = new ServiceFollower({
 function tellAll(count: number): void {
   const all = Array.from({ length: count }, (_, i) => i);
   const page = { kind: 'snapshot', page: 0, pages: 1, position: `all ${count}` } as const;
-  ends.hear({ ...page, feed: 'ends', replaces: [ends.position], items: all.map((i) => [key(i), endsOf(i, 3)]) });
+  ends.hear({
+    ...page,
+    feed: 'ends',
+    replaces: [ends.position],
+    items: all.map((i) => [key(i), endpointSliceOf(i, 3)]),
+  });
   services.hear({
     ...page,
     feed: 'services',
@@ -111,7 +116,7 @@ function tellAll(count: number): void {
 }
 
 function changeOne(i: number): void {
-  const changed = [[key(i), endsOf(i, 2)]] as const;
+  const changed = [[key(i), endpointSliceOf(i, 2)]] as const;
   ends.hear({ kind: 'difference', after: ends.position, position: `change ${i}`, changed, gone: [] });
 }
 

@@ -10,7 +10,7 @@ export const aService = (i: number): ServiceItem => ({
   clusterIPs: [addressAt('10.96', i)],
   ports: [{ name: '', protocol: 'TCP', port: 80 }],
 });
-export const endsOf = (i: number, count: number): EndpointSliceItem => ({
+export const endpointSliceOf = (i: number, count: number): EndpointSliceItem => ({
   service: key(i),
   family: 'IPv4',
   ports: [{ name: '', protocol: 'TCP', port: 8_080 }],

@@ -11,7 +11,7 @@ import type { BenchOptions } from './options.js';
 /** A host that is still compiling takes a fifth more time, and of two each sees half of the pods. */
 const WARM_ROUNDS = 4;
 
-export async function clusterPart(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
+export async function clusterBenchmark(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
   const why = whyNoCluster();
   if (why !== undefined) {
     say(why);

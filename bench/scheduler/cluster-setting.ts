@@ -5,10 +5,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { RoleProcess } from '../../test/harness/cluster-processes.js';
 import { freePort, NatsServer } from '../../test/harness/nats-server.js';
 import { RedisServer } from '../../test/harness/redis-server.js';
-import { newDataFolder } from '../../test/harness/troupe-process.js';
+import { newDataDirectory } from '../../test/harness/troupe-process.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { cpuMs } from '../harness/process-facts.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { lineSplitter } from '../load/lines.js';
 import { objectName } from '../load/object-name.js';
@@ -20,19 +20,19 @@ export const NODES = 200;
 const IN_FLIGHT = 128;
 const AFTER_JOIN_MS = 8_000;
 
-export type Part = 'hosts' | 'gateway' | 'agent' | 'NATS' | 'Redis';
+export type Component = 'hosts' | 'gateway' | 'agent' | 'NATS' | 'Redis';
 
 export interface Round {
   readonly perSecond: number;
   /** Messages through NATS, per pod. */
   readonly messages: number;
   /** CPU time of all processes of a kind together, per pod, until it runs. It says more than the rate if something else runs on the machine. */
-  readonly cpuMs: Readonly<Record<Part, number>>;
+  readonly cpuMs: Readonly<Record<Component, number>>;
 }
 
 export class ClusterSetting {
-  readonly #folder = newDataFolder();
-  readonly #load = Program.start('load/pod-load');
+  readonly #folder = newDataDirectory();
+  readonly #load = Subprocess.start('load/pod-load');
   readonly #boundAtMs = new Map<string, number>();
   #hosts: readonly RoleProcess[] = [];
   #gateway!: RoleProcess;
@@ -95,11 +95,11 @@ export class ClusterSetting {
     const tookMs = (await this.#lastBoundMs(`${prefix}-`, count)) - sentAtMs[0]!;
     await pause(2_000); // They begin to run.
     const afterMs = this.#cpuMs();
-    const perPod = Object.entries(afterMs).map(([part, ms]) => [part, (ms - beforeMs[part as Part]) / count]);
+    const perPod = Object.entries(afterMs).map(([part, ms]) => [part, (ms - beforeMs[part as Component]) / count]);
     return {
       perSecond: (count / tookMs) * 1_000,
       messages: ((await this.#messages()) - messages) / count,
-      cpuMs: Object.fromEntries(perPod) as Record<Part, number>,
+      cpuMs: Object.fromEntries(perPod) as Record<Component, number>,
     };
   }
 
@@ -111,7 +111,7 @@ export class ClusterSetting {
     }
   }
 
-  #cpuMs(): Record<Part, number> {
+  #cpuMs(): Record<Component, number> {
     return {
       hosts: this.#hosts.reduce((sum, { pid }) => sum + cpuMs(pid), 0),
       gateway: cpuMs(this.#gateway.pid),

@@ -6,7 +6,7 @@ import { roundOf } from './workload-benchmark.js';
 
 const [SMALL, LARGE] = [5_000, 50_000];
 
-export async function growthPart(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
+export async function growthBenchmark(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
   const { isQuick } = options;
   const rates: [number[], number[]] = [[], []];
   for (let round = 1; round <= options.rounds; round++) {

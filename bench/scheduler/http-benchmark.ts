@@ -2,12 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { distributionOf, median } from '../harness/distribution.js';
 import { cpuMs } from '../harness/process-facts.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
 import type { Target } from '../harness/target.js';
 import type { PodResult, PodRun } from '../load/pod-load.js';
-import type { HttpAsk } from './http-server.js';
-import { type BenchOptions, programFlags } from './options.js';
+import type { HttpServerCommand } from './http-server.js';
+import { type BenchOptions, subprocessFlags } from './options.js';
 import { podOf } from './templates.js';
 
 const NODES = 5_000;
@@ -24,7 +24,7 @@ interface Round {
 /** After a run at full speed: its events are still being written. */
 const SETTLE_MS = 4_000;
 
-export async function httpPart(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
+export async function httpBenchmark(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
   const count = options.isQuick ? 500 : 5_000;
   const [full, offered]: [Round[], Round[]] = [[], []];
   for (let round = 1; round <= options.rounds; round++) {
@@ -46,10 +46,10 @@ export async function httpPart(options: BenchOptions, say: (text: string) => voi
 
 /** As fast as it goes, then at the offered rate, on a server that has run for a while. */
 async function onNewServer(count: number): Promise<[Round, Round]> {
-  const server = Program.start('scheduler/http-server', programFlags());
-  const load = Program.start('load/pod-load');
+  const server = Subprocess.start('scheduler/http-server', subprocessFlags());
+  const load = Subprocess.start('load/pod-load');
   try {
-    const target = await server.ask<Target>({ kind: 'start', nodes: NODES } satisfies HttpAsk);
+    const target = await server.ask<Target>({ kind: 'start', nodes: NODES } satisfies HttpServerCommand);
     await roundOf(server, load, target, { inFlight: IN_FLIGHT }, count, 0);
     const fast = await roundOf(server, load, target, { inFlight: IN_FLIGHT }, count, count);
     await pause(SETTLE_MS);
@@ -62,8 +62,8 @@ async function onNewServer(count: number): Promise<[Round, Round]> {
 }
 
 async function roundOf(
-  server: Program,
-  load: Program,
+  server: Subprocess,
+  load: Subprocess,
   target: Target,
   pace: PodRun['pace'],
   count: number,
@@ -76,7 +76,7 @@ async function roundOf(
     kind: 'bound',
     namespace: NAMESPACE,
     count: before + count,
-  } satisfies HttpAsk);
+  } satisfies HttpServerCommand);
   const { sentAtMs, failed } = await load.ask<PodResult>({
     target,
     namespace: NAMESPACE,

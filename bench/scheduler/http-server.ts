@@ -9,7 +9,7 @@ import type { Target } from '../harness/target.js';
 import { BenchCluster } from './bench-cluster.js';
 import { nodeOf } from './templates.js';
 
-export type HttpAsk =
+export type HttpServerCommand =
   | { readonly kind: 'start'; readonly nodes: number }
   /** Answers when so many pods of the namespace have ever been bound: name → ms since the epoch. */
   | { readonly kind: 'bound'; readonly namespace: string; readonly count: number };
@@ -17,7 +17,7 @@ export type HttpAsk =
 const HOST = '127.0.0.1';
 let cluster: BenchCluster | undefined;
 
-answerParent(async (ask: HttpAsk): Promise<unknown> => {
+answerParent(async (ask: HttpServerCommand): Promise<unknown> => {
   if (ask.kind === 'start') {
     cluster = await BenchCluster.open();
     const { client } = cluster;

@@ -5,22 +5,22 @@ import { type Figure, tableOf } from '../harness/report.js';
 import type { BenchOptions } from './options.js';
 import { workloads } from './workloads.js';
 
-type Part = (options: BenchOptions, say: (text: string) => void) => Promise<readonly Figure[]>;
+type SchedulerBenchmark = (options: BenchOptions, say: (text: string) => void) => Promise<readonly Figure[]>;
 
-const parts: Readonly<Record<string, () => Promise<Part>>> = {
-  workloads: async () => (await import('./workload-benchmark.js')).workloadPart,
-  growth: async () => (await import('./growth-benchmark.js')).growthPart,
-  http: async () => (await import('./http-benchmark.js')).httpPart,
-  placement: async () => (await import('./placement-benchmark.js')).placementPart,
-  cluster: async () => (await import('./cluster-benchmark.js')).clusterPart,
-  memory: async () => (await import('./memory-benchmark.js')).memoryPart,
+const benchmarks: Readonly<Record<string, () => Promise<SchedulerBenchmark>>> = {
+  workloads: async () => (await import('./workload-benchmark.js')).workloadBenchmark,
+  growth: async () => (await import('./growth-benchmark.js')).growthBenchmark,
+  http: async () => (await import('./http-benchmark.js')).httpBenchmark,
+  placement: async () => (await import('./placement-benchmark.js')).placementBenchmark,
+  cluster: async () => (await import('./cluster-benchmark.js')).clusterBenchmark,
+  memory: async () => (await import('./memory-benchmark.js')).memoryBenchmark,
 };
 
 await main(process.argv);
 
 async function main(argv: readonly string[]): Promise<void> {
   const program = new Command('bench:scheduler')
-    .argument('[parts...]', `of ${Object.keys(parts).join(', ')}; all where none is named`, known(parts))
+    .argument('[benchmarks...]', `of ${Object.keys(benchmarks).join(', ')}; all where none is named`, known(benchmarks))
     .option(
       '--workload <names>',
       `of scheduler_perf, by commas: ${workloads.map(({ name }) => name).join(', ')}`,
@@ -32,12 +32,12 @@ async function main(argv: readonly string[]): Promise<void> {
     .allowExcessArguments(false);
   program.parse([...argv]);
   const options = withDefaults(program.opts());
-  const asked = program.args.length > 0 ? program.args : options.workload ? ['workloads'] : Object.keys(parts);
+  const asked = program.args.length > 0 ? program.args : options.workload ? ['workloads'] : Object.keys(benchmarks);
   const figures: Figure[] = [];
   for (const name of asked) {
     process.stderr.write(`${name} …\n`);
     try {
-      figures.push(...(await (await parts[name]!())(options, (text) => process.stderr.write(`  ${text}\n`))));
+      figures.push(...(await (await benchmarks[name]!())(options, (text) => process.stderr.write(`  ${text}\n`))));
     } catch (error) {
       process.stderr.write(`${name} failed: ${(error as Error).stack}\n`);
       process.exitCode = 1;

@@ -1,13 +1,13 @@
 /** Memory per node in a bidder. */
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import type { Figure } from '../harness/report.js';
-import { programFlags } from './options.js';
+import { subprocessFlags } from './options.js';
 import type { NodeMemoryRun } from './node-memory.js';
 
 const run: NodeMemoryRun = { nodes: 10_000 };
 
-export async function memoryPart(): Promise<readonly Figure[]> {
-  const program = Program.start('scheduler/node-memory', programFlags());
+export async function memoryBenchmark(): Promise<readonly Figure[]> {
+  const program = Subprocess.start('scheduler/node-memory', subprocessFlags());
   try {
     const bytes = await program.ask<number>(run);
     await program.end();

@@ -14,4 +14,4 @@ export function serverFlags(): readonly string[] {
 }
 
 /** For a process that schedules and measures itself. */
-export const programFlags = (): readonly string[] => [...serverFlags(), '--expose-gc'];
+export const subprocessFlags = (): readonly string[] => [...serverFlags(), '--expose-gc'];

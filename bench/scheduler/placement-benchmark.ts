@@ -1,8 +1,8 @@
 /** Placement without commits beside a bare scan, by turns in the same process. */
 import { median } from '../harness/distribution.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import type { Figure } from '../harness/report.js';
-import { type BenchOptions, programFlags } from './options.js';
+import { type BenchOptions, subprocessFlags } from './options.js';
 import type { PlacementResult, PlacementRun } from './placement.js';
 
 const micros = (value: number) => `${value.toFixed(2)} µs`;
@@ -19,7 +19,10 @@ const runs: readonly (PlacementRun & { readonly most: number })[] = [
   { template: 'preferred-pod-affinity', pods: 20_000, group: 1_024, nodes: NODES, most: 20 },
 ];
 
-export async function placementPart(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
+export async function placementBenchmark(
+  options: BenchOptions,
+  say: (text: string) => void,
+): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
   for (const { most, ...run } of runs) {
     const name = `${run.template}, ${run.group.toLocaleString('en-US')} pods a call`;
@@ -40,7 +43,7 @@ export async function placementPart(options: BenchOptions, say: (text: string) =
 }
 
 async function roundsOf(run: PlacementRun, count: number): Promise<PlacementResult[]> {
-  const program = Program.start('scheduler/placement', programFlags());
+  const program = Subprocess.start('scheduler/placement', subprocessFlags());
   try {
     await program.ask<PlacementResult>(run); // Until the code is compiled.
     const rounds: PlacementResult[] = [];

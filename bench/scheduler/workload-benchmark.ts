@@ -1,12 +1,15 @@
 /** Each workload at each number of nodes: rounds in processes of their own, the middle one is told. */
 import { median } from '../harness/distribution.js';
-import { Program } from '../harness/subprocess.js';
+import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
-import { type BenchOptions, programFlags } from './options.js';
+import { type BenchOptions, subprocessFlags } from './options.js';
 import type { WorkloadResult, WorkloadRun } from './run-workload.js';
 import { type Workload, workloads } from './workloads.js';
 
-export async function workloadPart(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
+export async function workloadBenchmark(
+  options: BenchOptions,
+  say: (text: string) => void,
+): Promise<readonly Figure[]> {
   const chosen = workloads.filter(({ name }) => options.workload?.includes(name) ?? true);
   const figures: Figure[] = [];
   for (const workload of chosen)
@@ -55,7 +58,7 @@ async function figureOf(
 
 /** In a process of its own. */
 export async function roundOf(run: WorkloadRun): Promise<WorkloadResult> {
-  const program = Program.start('scheduler/run-workload', programFlags());
+  const program = Subprocess.start('scheduler/run-workload', subprocessFlags());
   try {
     const result = await program.ask<WorkloadResult>(run);
     await program.end();

@@ -5,7 +5,7 @@ import { createPublicKey, X509Certificate } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { AlternativeName, RequestedCertificate } from '../../schemas/kinds/access/requested-certificate.js';
-import { BACKDATED_MS, CERTIFICATE_LIFE_MAX_MS } from '../../schemas/kinds/access/user-registry.js';
+import { BACKDATED_MS, CERTIFICATE_LIFETIME_MAX_MS } from '../../schemas/kinds/access/user-registry.js';
 import { type CertificateAndKey, signCertificate } from './certificate.js';
 import { bitString, oid, sequence, setOf, tagged, utf8String } from './der.js';
 
@@ -16,7 +16,7 @@ const HOUR_MS = 60 * MINUTE_MS;
  * same amount, unless their lifetime is shorter than this.
  */
 const SHORT_MS = 8 * HOUR_MS;
-const LIFETIME_MS = { min: 10 * MINUTE_MS, max: CERTIFICATE_LIFE_MAX_MS };
+const LIFETIME_MS = { min: 10 * MINUTE_MS, max: CERTIFICATE_LIFETIME_MAX_MS };
 
 /** Bit positions in the key usage extension, counted from the most significant bit. */
 const KEY_USES: Readonly<Record<string, number>> = {

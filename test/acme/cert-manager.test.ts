@@ -10,16 +10,16 @@ import { readQuery } from '../../node-agent/dns/query.js';
 import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { findServer } from '../harness/debian-binary.js';
-import { askEdge, certificateFor } from '../harness/ingress-proxy-fixture.js';
+import { requestProxy, certificateFor } from '../harness/ingress-proxy-fixture.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
 
 const programs = process.env['TROUPE_ACME_PROGRAMS'];
 const found = findServer('haproxy');
-const missing = (await whyNot({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
+const missing = (await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
 const why = programs ? missing : 'npm run check:acme builds what it needs';
 const check = why ? test.skip : test.serial;
 
@@ -163,7 +163,7 @@ check(
     await k.in(MANAGER).ok('wait --for=condition=Ready pod --all --timeout=60s');
     await k.apply(web, service, issuer, ingress);
 
-    const seen = async () => askEdge(ports, { host: HOST, isTls: true });
+    const seen = async () => requestProxy(ports, { host: HOST, isTls: true });
     const secretOf = async () => (await k.run('get secret shop-tls -o jsonpath={.data.tls\\.crt}')).stdout;
     const told = async () => [
       await k.ok('get events,ingress,pods,challenges,orders,certificates -A'),

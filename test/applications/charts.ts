@@ -56,7 +56,7 @@ export async function replicatedRedis(k: KubectlSession): Promise<void> {
 }
 
 /** On each machine, a line that a pod prints is gathered with the labels that the API tells of that pod. */
-export async function collectorThatAsks(k: KubectlSession, { machines }: Lab): Promise<void> {
+export async function checkLogCollector(k: KubectlSession, { machines }: Lab): Promise<void> {
   for (const { docker, folder, pid } of machines) {
     await makeCurlImage(new Docker(docker));
     symlinkSync(folder, `/proc/${pid}/root${OWN_FOLDER}`);

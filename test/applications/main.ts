@@ -8,7 +8,7 @@ import { makeServerImages, whyNoServers } from '../conformance/charts/server-ima
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage } from '../harness/images.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';
-import { collectorThatAsks, replicatedRedis, whyNoCollector, whyNoHelm } from './charts.js';
+import { checkLogCollector, replicatedRedis, whyNoCollector, whyNoHelm } from './charts.js';
 import { manifest, patiently } from './manifests.js';
 import { metricsAdapter, whyNoAdapter } from './metrics-adapter.js';
 import { shop, shopPage } from './shop.js';
@@ -86,7 +86,7 @@ const applications: Readonly<Record<string, Application>> = {
   shop: { use: tenServices },
   database: { use: database },
   redis: { use: replicatedRedis, whyNot: whyNoHelm() },
-  collector: { use: collectorThatAsks, whyNot: whyNoCollector() },
+  collector: { use: checkLogCollector, whyNot: whyNoCollector() },
   adapter: { use: metricsAdapter, whyNot: whyNoAdapter() },
 };
 

@@ -4,14 +4,14 @@
  */
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
-import { away } from './scenarios/outages.js';
-import { byChance } from './scenarios/random-faults.js';
+import { outages } from './scenarios/outages.js';
+import { randomFaults } from './scenarios/random-faults.js';
 import { kills } from './scenarios/kills.js';
 import { lostTail } from './scenarios/lost-tail.js';
 import { rollout } from './scenarios/rollout.js';
 import { rolls } from './scenarios/rolls.js';
 import { silence } from './scenarios/silence.js';
-import type { Story } from './scenarios/scenario.js';
+import type { Scenario } from './scenarios/scenario.js';
 import { upgrade } from './scenarios/upgrade.js';
 import { runOfMutants } from './without-fence.js';
 
@@ -23,13 +23,13 @@ const count = (otherwise: number) => setting('TROUPE_CHAOS_COUNT', otherwise);
 const seed = setting('TROUPE_CHAOS_SEED', Math.floor(Math.random() * 1_000_000));
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 
-const stories: Readonly<Record<string, () => Story>> = {
-  'by-chance': () => byChance(setting('TROUPE_CHAOS_MINUTES', 30), names, setting('TROUPE_CHAOS_PAIRS', 0.25)),
+const stories: Readonly<Record<string, () => Scenario>> = {
+  'by-chance': () => randomFaults(setting('TROUPE_CHAOS_MINUTES', 30), names, setting('TROUPE_CHAOS_PAIRS', 0.25)),
   kills: () => kills(count(100)),
   rolls: () => rolls(count(20)),
   rollout: () => rollout(count(2_000)),
   silence: () => silence(30_000),
-  away: () => away(30_000),
+  away: () => outages(30_000),
   'lost-tail': () => lostTail,
   upgrade: () => upgrade(names[0] ?? released, say),
 };

@@ -7,14 +7,14 @@ import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
 import { installers } from './charts/installers.js';
 import { makeServerImages, whyNoServers } from './charts/server-images.js';
 import { inPod, postgresql } from './charts/shop.js';
 
 const deadlineMs = 180_000;
-const why = process.getuid?.() === 0 ? ((await whyNot({ runtime: 'docker' })) ?? whyNoServers()) : 'needs root';
+const why = process.getuid?.() === 0 ? ((await findSkipReason({ runtime: 'docker' })) ?? whyNoServers()) : 'needs root';
 const check = why ? test.skip : test;
 /** A Helm where there is one. */
 const installer = installers.at(-1)!;

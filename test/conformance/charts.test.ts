@@ -6,14 +6,14 @@ import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
 import { findHelms, runHelm } from '../harness/helm.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
-import { chartFolder, installers, renderedFile, rolledOut } from './charts/installers.js';
+import { chartDirectory, installers, renderedFile, rolledOut } from './charts/installers.js';
 import { makeServerImages, whyNoServers } from './charts/server-images.js';
 import { inPod, logCollector, postgresql, psql, redis, type Shop } from './charts/shop.js';
 
 const deadlineMs = 90_000;
-const why = (await whyNot({ runtime: 'docker' })) ?? whyNoServers();
+const why = (await findSkipReason({ runtime: 'docker' })) ?? whyNoServers();
 const docker = new Docker();
 const helms = findHelms();
 
@@ -85,7 +85,7 @@ for (const helm of helms) {
       const ask = (query: string) => inPod(k, postgresql, psql(query));
       const password = async () => (await k.get('secret shop-postgresql')).data['postgres-password'];
       const change = (verb: string, ...flags: string[]) =>
-        runHelm(helm, k, [verb, 'shop', chartFolder(postgresql), '--timeout=180s', ...flags]);
+        runHelm(helm, k, [verb, 'shop', chartDirectory(postgresql), '--timeout=180s', ...flags]);
       t.regex(await change('install', '--create-namespace', '--wait'), /revision 1\.\nIts password:/);
       const first = await password();
       await postgresql.order(k, 'bread');
@@ -113,7 +113,7 @@ for (const helm of helms) {
   test(`the committed manifests are what ${helm.title} renders`, async (t) => {
     for (const chart of [postgresql, redis, logCollector('', '')]) {
       const nowhere = new KubectlSession(path.join(tmpdir(), 'no-cluster'), chart.name);
-      const line = ['template', 'shop', chartFolder(chart), '--no-hooks', '--set=auth.password=open-sesame'];
+      const line = ['template', 'shop', chartDirectory(chart), '--no-hooks', '--set=auth.password=open-sesame'];
       const rendered = (await runHelm(helm, nowhere, line)).replaceAll('\n\n', '\n'); // Helm 4 adds empty lines.
       t.is(rendered, readFileSync(renderedFile(chart), 'utf8'), chart.name);
     }

@@ -3,7 +3,7 @@ import test from 'ava';
 import { ApiStage } from '../harness/api-stage.js';
 import { fc } from '../harness/fast-check.js';
 import { startStage } from '../harness/stage.js';
-import { aGateway, type Ask } from '../unit/gateway/on-stage.js';
+import { aGateway, type SendRequest } from '../unit/gateway/on-stage.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';
 const POLLUTING = ['__proto__', 'constructor', 'prototype', 'toString', 'hasOwnProperty'];
@@ -13,7 +13,7 @@ const patches = [
   'application/json-patch+json',
 ];
 
-async function aStage(): Promise<Ask> {
+async function aStage(): Promise<SendRequest> {
   const { controlPlane } = await startStage();
   const ask = aGateway(controlPlane);
   // Without this account, pods would wait for it.

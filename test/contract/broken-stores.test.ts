@@ -1,5 +1,5 @@
 import test from 'ava';
-import { BROKEN_LIVES, BROKEN_STORES, openBroken } from './broken-stores.js';
+import { BROKEN_RESTARTS, BROKEN_STORES, openBroken } from './broken-stores.js';
 import { openMemory } from './memory-stage.js';
 import { check, type OpenStage, STORE_PROMISES } from './snapshot-store.js';
 
@@ -18,7 +18,7 @@ for (const store of BROKEN_STORES) {
   });
 }
 
-for (const { what, wrap } of BROKEN_LIVES) {
+for (const { what, wrap } of BROKEN_RESTARTS) {
   test(`the contract notices a store that ${what}`, async (t) => {
     t.true((await broken(wrap(openMemory))).length > 0);
   });
@@ -27,7 +27,7 @@ for (const { what, wrap } of BROKEN_LIVES) {
 test('each promise catches a store that breaks it', async (t) => {
   const flawed = [
     ...BROKEN_STORES.map((store) => openBroken(openMemory, store)),
-    ...BROKEN_LIVES.map(({ wrap }) => wrap(openMemory)),
+    ...BROKEN_RESTARTS.map(({ wrap }) => wrap(openMemory)),
   ];
   const caught = new Set((await Promise.all(flawed.map(broken))).flat());
   t.deepEqual(

@@ -365,7 +365,7 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
 export const BROKEN_STORES: readonly BrokenStore[] = [...BROKEN_COMMITS, ...BROKEN_TURNS];
 
 /** Lives that are broken as wholes: how a process ends and the next begins. */
-export const BROKEN_LIVES: readonly { readonly what: string; wrap: (open: OpenStage) => OpenStage }[] = [
+export const BROKEN_RESTARTS: readonly { readonly what: string; wrap: (open: OpenStage) => OpenStage }[] = [
   { what: 'acknowledges before it is durable', wrap: (open) => withReopen(open, async (_, fresh) => fresh()) },
   { what: 'begins no generation in the next life', wrap: (open) => withReopen(open, async (stage) => stage) },
 ];

@@ -12,8 +12,8 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger as logger } from '../../runtime/process/logger.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../schemas/meta/object.js';
-import { DRIVER, FolderDriver } from '../harness/csi/directory-driver.js';
-import { KUBERNETES_DRIVER, KubernetesDriver, vendorsPrograms } from '../harness/csi/kubernetes-driver.js';
+import { DRIVER, DirectoryDriver } from '../harness/csi/directory-driver.js';
+import { KUBERNETES_DRIVER, KubernetesDriver, csiBinariesDirectory } from '../harness/csi/kubernetes-driver.js';
 import { waitFor } from '../harness/deadlines.js';
 
 const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounts are root's.
@@ -37,13 +37,13 @@ const aVolume = (more: Partial<CsiVolume> = {}): CsiVolume => ({
   ...more,
 });
 
-type Driver = Pick<FolderDriver, 'hooks' | 'calls' | 'start' | 'stop'>;
+type Driver = Pick<DirectoryDriver, 'hooks' | 'calls' | 'start' | 'stop'>;
 type DriverIn = (root: string, disks: string) => Driver;
 
 const folders =
   (capabilities?: readonly number[]) =>
-  (root: string, disks: string): FolderDriver =>
-    new FolderDriver(root, disks, capabilities);
+  (root: string, disks: string): DirectoryDriver =>
+    new DirectoryDriver(root, disks, capabilities);
 
 /** A machine: agents come and go on it, its driver stays. */
 async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: string, disks: string) => D) {
@@ -140,7 +140,7 @@ const kinds: readonly Kind[] = [
   },
 ];
 
-for (const { whose, driverIn, volume: more, mountsEach } of vendorsPrograms ? kinds : kinds.slice(0, 1))
+for (const { whose, driverIn, volume: more, mountsEach } of csiBinariesDirectory ? kinds : kinds.slice(0, 1))
   asRoot(
     `wherever the agent is killed, the next one ends with the volume of ${whose} mounted once, or with nothing`,
     async (t) => {

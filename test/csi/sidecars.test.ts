@@ -2,13 +2,19 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { KUBERNETES_DRIVER as DRIVER, KubernetesDriver, vendorsPrograms } from '../harness/csi/kubernetes-driver.js';
+import {
+  KUBERNETES_DRIVER as DRIVER,
+  KubernetesDriver,
+  csiBinariesDirectory,
+} from '../harness/csi/kubernetes-driver.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
 
-const why = vendorsPrograms ? await whyNot({ runtime: 'docker' }) : 'npm run check:csi builds what it needs';
+const why = csiBinariesDirectory
+  ? await findSkipReason({ runtime: 'docker' })
+  : 'npm run check:csi builds what it needs';
 const check = why ? test.skip : test.serial;
 
 const KUBELET = '/var/lib/kubelet';
@@ -36,7 +42,7 @@ const podOf = (name: string, serviceAccountName: string, containers: readonly ob
     terminationGracePeriodSeconds: 0,
     containers,
     volumes: [
-      { name: 'programs', hostPath: { path: vendorsPrograms } },
+      { name: 'programs', hostPath: { path: csiBinariesDirectory } },
       { name: 'socket', hostPath: { path: `${KUBELET}/plugins/${DRIVER}`, type: 'DirectoryOrCreate' } },
       { name: 'registration', hostPath: { path: `${KUBELET}/plugins_registry`, type: 'Directory' } },
     ],
@@ -103,7 +109,7 @@ const mountsOf = (volume: string): number =>
 async function startDriver(t: ExecutionContext, troupe: TroupeProcess): Promise<KubernetesDriver> {
   const k = troupe.kubectl;
   for (const name of ['csi-provisioner', 'csi-attacher', 'csi-resizer'])
-    await k.ok(['apply', '-f', path.join(vendorsPrograms!, `${name}.yaml`)]);
+    await k.ok(['apply', '-f', path.join(csiBinariesDirectory!, `${name}.yaml`)]);
   await k.apply(...driverObjects, ...pods);
   await until(
     async () => readdirSync(KUBELET).includes('plugins_registry'),

@@ -9,13 +9,13 @@ import Docker from 'dockerode';
 import { parse } from 'yaml';
 import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
 import { findServer } from '../harness/debian-binary.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
 
 const programs = process.env['TROUPE_GATEWAY_API_PROGRAMS'];
 const found = findServer('haproxy');
 const why = programs
-  ? ((await whyNot({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined))
+  ? ((await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined))
   : 'npm run check:gateway builds what it needs';
 
 /** Its pods name several versions of one server. */

@@ -64,7 +64,7 @@ export function anyFields(schema: string, pick: Pick, depth = 0): Record<string,
 }
 
 /** Returns a seeded generator (mulberry32) of integers below its argument. */
-export function picksOf(seed: number): Pick {
+export function seededPick(seed: number): Pick {
   let state = seed;
   return (below) => {
     state = (state + 0x6d2b79f5) | 0;

@@ -11,8 +11,8 @@ import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { FakeSink } from '../unit/gateway/fakes.js';
-import { type Ask, askerOf, gatewayOptions } from '../unit/gateway/on-stage.js';
-import { authority } from './certificate-request.js';
+import { type SendRequest, requesterOf, gatewayOptions } from '../unit/gateway/on-stage.js';
+import { inertCa } from './certificate-request.js';
 import { frontProxy, noApis, noServers } from './remote-servers.js';
 import { type Stage, startStage } from './stage.js';
 
@@ -63,7 +63,7 @@ export class ApiStage {
       apis: noApis,
       servers: noServers,
       frontProxy,
-      authority,
+      authority: inertCa,
       caCertificatePem: 'PEM',
     });
     const unknown = names.filter((name) => !all.some((controller) => controller.name === name));
@@ -73,8 +73,8 @@ export class ApiStage {
     return new ApiStage(stage, core);
   }
 
-  get request(): Ask {
-    return askerOf(this.core);
+  get request(): SendRequest {
+    return requesterOf(this.core);
   }
 
   /** Returns the response body. Rejects with the status message if the request fails. */

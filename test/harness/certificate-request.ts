@@ -12,7 +12,7 @@ const pem = (type: string, der: Buffer) =>
 const asBase64 = (text: string) => Buffer.from(text).toString('base64');
 
 /** A CA that signs nothing and accepts no kubelet, for tests that do not use certificates. */
-export const authority: CertificateAuthority = {
+export const inertCa: CertificateAuthority = {
   sign: async () => {
     throw new Error('no authority');
   },

@@ -8,7 +8,7 @@ import { findServer } from './debian-binary.js';
 import { KubectlSession } from './kubectl-session.js';
 import { freePort, NatsServer } from './nats-server.js';
 import { RedisServer } from './redis-server.js';
-import { newDataFolder, noUpstream, runTroupe, troupeProgram, type TroupeOptions } from './troupe-process.js';
+import { newDataDirectory, noUpstream, runTroupe, troupeEntryPoint, type TroupeOptions } from './troupe-process.js';
 
 const readyDeadlineMs = deadlineFor(60_000);
 const stopDeadlineMs = deadlineFor();
@@ -50,7 +50,7 @@ export class RoleProcess {
   /** Also restarts it after an exit, with the same name and data directory. */
   start(): void {
     this.#output = '';
-    const line = [...this.nodeFlags, troupeProgram, this.role, '--data', this.dataFolder, ...this.flags];
+    const line = [...this.nodeFlags, troupeEntryPoint, this.role, '--data', this.dataFolder, ...this.flags];
     const child = spawn(process.execPath, line, { stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child = child;
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (this.#output += chunk));
@@ -121,7 +121,7 @@ export function whyNoCluster(): string | undefined {
 }
 
 export class ClusterProcesses {
-  readonly dataFolder = newDataFolder();
+  readonly dataFolder = newDataDirectory();
   readonly hosts: RoleProcess[] = [];
   readonly nodes: RoleProcess[] = [];
   gateway!: RoleProcess;

@@ -1,9 +1,9 @@
 /** Locates the servers that `npm test` found or fetched. */
 import { spawnSync } from 'node:child_process';
 
-export type ServerProgram = 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';
+export type ServerBinary = 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';
 
-export type FoundBinary =
+export type BinaryLookup =
   | { readonly binary: string }
   | { readonly binary: undefined /** For a skipped test. */; readonly why: string };
 
@@ -11,7 +11,7 @@ export type FoundBinary =
  * Returns the binary, or the reason why there is none. Outside of `npm test` it searches the PATH and Debian's
  * directories. On CI a missing server is an error.
  */
-export function findServer(program: ServerProgram): FoundBinary {
+export function findServer(program: ServerBinary): BinaryLookup {
   const variable = `TROUPE_TEST_${program.toUpperCase().replace('-', '_')}`;
   const { [variable]: given, [`${variable}_ABSENT`]: why } = process.env;
   if (given) return { binary: given };

@@ -41,7 +41,7 @@ interface Resource {
 type Read = (path: string) => Promise<any>;
 
 /** Finds path literals in the sources below these directories, to catch routes that bypass the routing tables. */
-export function spelledPaths(...folders: readonly string[]): string[] {
+export function findPathLiterals(...folders: readonly string[]): string[] {
   const files = folders.flatMap((folder) => globSync(path.join(ownRoot, folder, '**', '*.ts')));
   const found = files.flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/['`](\/[\w./-]*)['`]/g)]);
   return [...new Set(found.map(([, spelled]) => spelled!))];
@@ -97,7 +97,7 @@ export const titleOf = ({ method, path: target, isUpgrade }: Route): string =>
 export async function everyRoute(read: Read): Promise<Route[]> {
   const { paths } = await read('/');
   const documents = Object.keys((await read('/openapi/v3')).paths).map((name) => `/openapi/v3/${name}`);
-  const others = [...paths, ...documents, ...spelledPaths('gateway'), '/logs', '/debug/pprof', '/no/such/path'];
+  const others = [...paths, ...documents, ...findPathLiterals('gateway'), '/logs', '/debug/pprof', '/no/such/path'];
   const all = [
     ...others.flatMap((target) => METHODS.map((method) => pathRoute(method, target))),
     ...[...builtIn(), ...(await discovered(read, paths))].flatMap(routesOf),
@@ -106,7 +106,7 @@ export async function everyRoute(read: Read): Promise<Route[]> {
 }
 
 /** `text` is the response body. */
-export type Try = (route: Route) => Promise<{ readonly status: number; readonly text: string }>;
+export type RouteProbe = (route: Route) => Promise<{ readonly status: number; readonly text: string }>;
 
 const atOnce = 8;
 
@@ -114,7 +114,11 @@ const atOnce = 8;
  * Returns the routes that respond incorrectly to a user without bindings, or to an anonymous client if `user` is
  * undefined. Errors unrelated to access control are ignored.
  */
-export async function wronglyAnswered(routes: readonly Route[], user: string | undefined, ask: Try): Promise<string[]> {
+export async function findWrongResponses(
+  routes: readonly Route[],
+  user: string | undefined,
+  ask: RouteProbe,
+): Promise<string[]> {
   const refusals = new Map([[403, new RegExp(`User \\W+${user ?? 'system:anonymous'}\\W+ cannot `)]]);
   if (user === undefined) refusals.set(401, /Unauthorized/);
   const wrong: string[] = [];

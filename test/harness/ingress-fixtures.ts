@@ -25,7 +25,7 @@ export const aService = (item: Partial<ServiceItem> = {}): ServiceItem => ({
 });
 
 /** The endpoints are 10.1.0.1, 10.1.0.2 and so on, at port 3000. */
-export const theEnds = (service: string, count: number): EndpointSliceItem => ({
+export const anEndpointSlice = (service: string, count: number): EndpointSliceItem => ({
   service,
   family: 'IPv4',
   ports: [{ name: 'http', protocol: 'TCP', port: 3_000 }],
@@ -45,7 +45,7 @@ export function tlsData(host: string, atMs = Date.now()): Record<string, string>
   return { 'tls.crt': base64(made.certificatePem), 'tls.key': base64(made.keyPem) };
 }
 
-export interface EdgeWorld {
+export interface IngressObjects {
   readonly ingresses: Readonly<Record<string, IngressItem>>;
   readonly services?: Readonly<Record<string, ServiceItem>>;
   readonly ends?: readonly EndpointSliceItem[];
@@ -53,7 +53,7 @@ export interface EdgeWorld {
   readonly secrets?: Readonly<Record<string, Record<string, string>>>;
 }
 
-export function planOf({ ingresses, services = {}, secrets = {} }: EdgeWorld) {
+export function planOf({ ingresses, services = {}, secrets = {} }: IngressObjects) {
   return planIngresses({
     ingresses: Object.entries(ingresses),
     classes: new Set(['troupe']),
@@ -63,7 +63,7 @@ export function planOf({ ingresses, services = {}, secrets = {} }: EdgeWorld) {
   });
 }
 
-export const edgeTable = (world: EdgeWorld): RoutingTable =>
+export const routingTableOf = (world: IngressObjects): RoutingTable =>
   buildRoutingTable(
     planOf(world),
     new Map(Object.entries(world.services ?? {})),

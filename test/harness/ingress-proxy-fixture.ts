@@ -16,7 +16,7 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import type { ProxyCertificate, RoutingTable } from '../../networking/proxy/routing-table.js';
 import { freePort } from './nats-server.js';
 
-export interface Asked {
+export interface ProxyRequest {
   readonly host: string;
   readonly path?: string;
   readonly method?: string;
@@ -39,7 +39,7 @@ export interface Answer {
 }
 
 /** An endpoint that echoes the request. */
-export interface End {
+export interface EchoEndpoint {
   readonly address: string;
   readonly port: number;
   readonly server: http.Server;
@@ -62,7 +62,7 @@ export function certificateFor(name: string): ProxyCertificate {
   return { chain, key };
 }
 
-export interface EdgePorts {
+export interface ProxyPorts {
   readonly http: number;
   readonly https: number;
   /** Defaults to 127.0.0.1. */
@@ -70,9 +70,9 @@ export interface EdgePorts {
 }
 
 /** Rejects if there is no response. */
-export function askEdge(
-  ports: EdgePorts,
-  { host, path: url = '/', method = 'GET', headers = {}, body: sent, isTls, agent, connection }: Asked,
+export function requestProxy(
+  ports: ProxyPorts,
+  { host, path: url = '/', method = 'GET', headers = {}, body: sent, isTls, agent, connection }: ProxyRequest,
 ): Promise<Answer> {
   const port = isTls ? ports.https : ports.http;
   const name = host.replace(/:\d+$/, '');
@@ -100,7 +100,7 @@ export function askEdge(
   });
 }
 
-export class EdgeStand {
+export class IngressProxyFixture {
   readonly #ends: http.Server[] = [];
   readonly #own = certificateFor('*.localhost');
   readonly #endAtExit = () => endBelow(this.folder);
@@ -113,18 +113,18 @@ export class EdgeStand {
     process.once('exit', this.#endAtExit); // An aborted test must leave no process behind.
   }
 
-  static async open(program: string): Promise<EdgeStand> {
+  static async open(program: string): Promise<IngressProxyFixture> {
     // The path is as long as a user's can be.
     const folder = path.join(mkdtempSync(path.join(tmpdir(), 'troupe-edge-')), 'a'.repeat(90), 'edge');
     const ports = { http: await freePort(), https: await freePort() };
-    return new EdgeStand(folder, EdgeStand.driverIn(folder, program), ports);
+    return new IngressProxyFixture(folder, IngressProxyFixture.driverIn(folder, program), ports);
   }
 
   static driverIn(folder: string, program: string): HaproxyDriver {
     return new HaproxyDriver({ program, folder, clock: new SystemClock(), logger: silentLogger });
   }
 
-  async end(name: string, isTls = false): Promise<End> {
+  async end(name: string, isTls = false): Promise<EchoEndpoint> {
     const answer: http.RequestListener = (request, response) => {
       request.resume();
       response.setHeader('x-end', name);
@@ -158,8 +158,8 @@ export class EdgeStand {
     return driver.serve(table, place);
   }
 
-  ask(asked: Asked): Promise<Answer> {
-    return askEdge(this.ports, asked);
+  ask(asked: ProxyRequest): Promise<Answer> {
+    return requestProxy(this.ports, asked);
   }
 
   async close(): Promise<void> {

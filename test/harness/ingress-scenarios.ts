@@ -4,31 +4,38 @@
  */
 import type { RoutingTable } from '../../networking/proxy/routing-table.js';
 import type { RouteQuery } from '../../networking/proxy/find-route.js';
-import { anIngress, aService, edgeTable, type EdgeWorld, theEnds, tlsData } from './ingress-fixtures.js';
+import {
+  anIngress,
+  aService,
+  routingTableOf,
+  type IngressObjects,
+  anEndpointSlice,
+  tlsData,
+} from './ingress-fixtures.js';
 
 const backend = (name: string, port = 'number: 8080') => `{ service: { name: ${name}, port: { ${port} } } }`;
 const path = (value: string, pathType: string, name: string) =>
   `{ path: ${value}, pathType: ${pathType}, backend: ${backend(name)} }`;
 
-const serving = (...names: string[]): EdgeWorld['services'] =>
+const serving = (...names: string[]): IngressObjects['services'] =>
   Object.fromEntries(names.map((name) => [`t/${name}`, aService()]));
 
 export const PODS = 10;
 
-export const byDefault = edgeTable({
+export const defaultBackendTable = routingTableOf({
   ingresses: { 't/default-backend': anIngress(`{ ingressClassName: troupe, defaultBackend: ${backend('echo')} }`) },
   services: serving('echo'),
-  ends: [theEnds('t/echo', PODS)],
+  ends: [anEndpointSlice('t/echo', PODS)],
 });
 
-export const ofNoClass = edgeTable({
+export const unknownClassTable = routingTableOf({
   ingresses: {
     't/a': anIngress(`{ ingressClassName: some-invalid-class-name, defaultBackend: ${backend('echo')} }`),
   },
   services: serving('echo'),
 });
 
-export const byHost = edgeTable({
+export const hostRulesTable = routingTableOf({
   ingresses: {
     't/host-rules': anIngress(`
 ingressClassName: troupe
@@ -41,7 +48,7 @@ rules:
   secrets: { 't/tls': tlsData('foo.bar.com') },
 });
 
-const byPath = edgeTable({
+const byPath = routingTableOf({
   ingresses: {
     't/path-rules': anIngress(`
 ingressClassName: troupe
@@ -75,8 +82,12 @@ export const scenarios: readonly Scenario[] = [
       ['DELETE', 'some-host', '/resource'],
       ['PATCH', 'my-host', '/resource'],
     ] as const
-  ).map(([method, host, at]) => ({ table: byDefault, request: { method, host, path: at }, outcome: 't/echo:8080' })),
-  { table: byHost, request: { port: 443, host: 'foo.bar.com' }, outcome: 't/foo-bar:8080' },
+  ).map(([method, host, at]) => ({
+    table: defaultBackendTable,
+    request: { method, host, path: at },
+    outcome: 't/echo:8080',
+  })),
+  { table: hostRulesTable, request: { port: 443, host: 'foo.bar.com' }, outcome: 't/foo-bar:8080' },
   ...(
     [
       ['foo.bar.com', '308 https'], // The suite's client follows the redirect.
@@ -85,7 +96,7 @@ export const scenarios: readonly Scenario[] = [
       ['baz.bar.foo.com', NOWHERE],
       ['foo.com', NOWHERE],
     ] as const
-  ).map(([host, outcome]) => ({ table: byHost, request: { host }, outcome })),
+  ).map(([host, outcome]) => ({ table: hostRulesTable, request: { host }, outcome })),
   ...(
     [
       ['exact', '/foo', 't/foo-exact:8080'],

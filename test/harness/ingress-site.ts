@@ -4,8 +4,8 @@ import test, { type ExecutionContext } from 'ava';
 import type { ProxyNodeContext } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from './debian-binary.js';
-import { anIngress, aService, edgeTable, planOf } from './ingress-fixtures.js';
-import { type Answer, type Asked, EdgeStand } from './ingress-proxy-fixture.js';
+import { anIngress, aService, routingTableOf, planOf } from './ingress-fixtures.js';
+import { type Answer, type ProxyRequest, IngressProxyFixture } from './ingress-proxy-fixture.js';
 
 export interface SiteIngress {
   readonly host?: string;
@@ -65,7 +65,7 @@ const mapValues = <From, To>(record: Readonly<Record<string, From>>, convert: (v
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, convert(value)]));
 
 export async function serveSite(t: ExecutionContext, { ingresses, secrets = {}, services, place }: SiteOptions) {
-  const stand = await EdgeStand.open(found.binary!);
+  const stand = await IngressProxyFixture.open(found.binary!);
   t.teardown(() => stand.close());
   const ports = {
     'shop/web': (await stand.end('web')).port,
@@ -87,14 +87,14 @@ export async function serveSite(t: ExecutionContext, { ingresses, secrets = {}, 
     ),
     secrets: mapValues(secrets, (data) => mapValues(data, (text) => Buffer.from(text).toString('base64'))),
   };
-  const { refused } = await stand.serve(edgeTable(world), stand.driver, place);
-  const ask = (path = '/', more: Partial<Asked> = {}) => stand.ask({ host: 'a.example', path, ...more });
+  const { refused } = await stand.serve(routingTableOf(world), stand.driver, place);
+  const ask = (path = '/', more: Partial<ProxyRequest> = {}) => stand.ask({ host: 'a.example', path, ...more });
   return {
     stand,
     refused,
     warnings: planOf(world).notes.map(({ message }) => message),
     ask,
-    status: async (path = '/', more: Partial<Asked> = {}) => (await ask(path, more)).status,
+    status: async (path = '/', more: Partial<ProxyRequest> = {}) => (await ask(path, more)).status,
     /** Sends Latin-1 bytes as they are, and returns all that arrives until the proxy closes the connection. */
     raw: (bytes: string) =>
       new Promise<string>((resolve) => {

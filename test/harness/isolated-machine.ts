@@ -8,11 +8,11 @@ import Docker from 'dockerode';
 import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { ensureTestImage } from './images.js';
-import { whyNot } from './on-cluster.js';
+import { findSkipReason } from './on-cluster.js';
 import { whyNoKernel } from './service-model/kernel-node.js';
 import { type ProcessOwner, startTroupe, type TroupeOptions, type TroupeProcess } from './troupe-process.js';
 
-export interface OwnMachine {
+export interface IsolatedMachine {
   readonly owner: ProcessOwner;
   /** Runs `ip` in the namespace and returns its output. */
   ip(line: string): Promise<string>;
@@ -20,9 +20,12 @@ export interface OwnMachine {
   start(options?: TroupeOptions): Promise<TroupeProcess>;
 }
 
-const why = whyNoKernel() ?? (await whyNot({ runtime: 'docker' }));
+const why = whyNoKernel() ?? (await findSkipReason({ runtime: 'docker' }));
 
-export function onOwnMachine(title: string, body: (t: ExecutionContext, machine: OwnMachine) => Promise<void>): void {
+export function onIsolatedMachine(
+  title: string,
+  body: (t: ExecutionContext, machine: IsolatedMachine) => Promise<void>,
+): void {
   if (why) return test.skip(`${title} (skipped: ${why})`, () => {});
   test.serial(title, async (t) => {
     const { engine, entering, end } = await startTestEngine();

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { findKubectl } from './kubectl.js';
 import { deadlineFor, slowness } from './deadlines.js';
 
-export interface Said {
+export interface CommandResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -43,7 +43,7 @@ export class KubectlSession {
   }
 
   /** Runs a command and returns its result, even if it fails. After the deadline it is killed, and the code is null. */
-  async run(line: CommandLine, options: CallOptions = {}): Promise<Said> {
+  async run(line: CommandLine, options: CallOptions = {}): Promise<CommandResult> {
     const running = this.start(line, { input: '', ...options });
     const late = setTimeout(() => running.child.kill('SIGKILL'), deadlineFor(options.timeoutMs ?? defaultTimeoutMs));
     const said = await running.ended;
@@ -91,7 +91,7 @@ export class KubectlSession {
 }
 
 export class RunningCommand {
-  readonly ended: Promise<Said>;
+  readonly ended: Promise<CommandResult>;
   #stdout = '';
   #stderr = '';
   #gone = false;
@@ -133,7 +133,7 @@ export class RunningCommand {
     }
   }
 
-  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<Said> {
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<CommandResult> {
     this.child.kill(signal);
     return this.ended;
   }

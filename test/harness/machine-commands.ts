@@ -4,28 +4,28 @@ import { existsSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 
-export interface Typed {
+export interface CommandOutcome {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-async function said(child: ChildProcess): Promise<Typed> {
+async function said(child: ChildProcess): Promise<CommandOutcome> {
   const code = new Promise<number | null>((resolve) => child.once('close', resolve));
   const [stdout, stderr] = await Promise.all([text(child.stdout!), text(child.stderr!)]);
   return { code: await code, stdout, stderr };
 }
 
 /** Runs the version of `troupe` in the directory `root`. */
-export const typedOf = (root: string, machine: LabMachine, ...words: readonly string[]): Promise<Typed> =>
+export const runVersionOn = (root: string, machine: LabMachine, ...words: readonly string[]): Promise<CommandOutcome> =>
   said(machine.troupeOf(root, ...words));
 
-export const typedIn = (machine: LabMachine, ...words: readonly string[]): Promise<Typed> =>
+export const runOn = (machine: LabMachine, ...words: readonly string[]): Promise<CommandOutcome> =>
   said(machine.troupe(...words));
 
 /** Returns the command's output. If it fails, rejects with that output and the machine's logs. */
-export async function okIn(machine: LabMachine, ...words: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await typedIn(machine, ...words);
+export async function mustRunOn(machine: LabMachine, ...words: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runOn(machine, ...words);
   if (code === 0) return stdout;
   const log = machine.fileIn('var/lib/troupe-machine/run.log');
   const programs = existsSync(log) ? readFileSync(log, 'utf8').slice(-4_000) : '';
@@ -33,7 +33,7 @@ export async function okIn(machine: LabMachine, ...words: readonly string[]): Pr
 }
 
 /** Extracts the join token from the output of `troupe`. */
-export function tokenIn(printed: string): string {
+export function parseJoinToken(printed: string): string {
   const [, token] = /join (troupe1\.\S+)/.exec(printed) ?? [];
   if (token === undefined) throw new Error(`no token was printed: ${printed}`);
   return token;

@@ -20,14 +20,17 @@ export interface RunningTroupe {
   restartGateway(): Promise<void>;
 }
 
-export interface Place {
+export interface ClusterTestContext {
   /** Uses the test's namespace. */
   readonly k: KubectlSession;
   readonly namespace: string;
   readonly troupe: RunningTroupe;
 }
 
-export type OnCluster = (title: string, body: (t: ExecutionContext, place: Place) => Promise<void>) => void;
+export type OnCluster = (
+  title: string,
+  body: (t: ExecutionContext, place: ClusterTestContext) => Promise<void>,
+) => void;
 
 /** In the `cluster` setting, NATS, Redis, two hosts, a gateway and an agent are separate processes. */
 const isCluster = () => process.env['TROUPE_TEST_SETTING'] === 'cluster';
@@ -42,7 +45,7 @@ let count = 0;
  * skipped with the reason in their titles.
  */
 export async function onCluster(options: TroupeOptions = {}): Promise<OnCluster> {
-  const why = await whyNot(options);
+  const why = await findSkipReason(options);
   if (why) return (title, body) => test.skip(`${title} (skipped: ${why})`, body as never);
   const key = JSON.stringify(options);
   const running = () => {
@@ -97,7 +100,7 @@ async function endAll(): Promise<void> {
 }
 
 /** Returns the reason to skip a test if a requirement of such a cluster is missing. */
-export async function whyNot({ runtime }: TroupeOptions): Promise<string | undefined> {
+export async function findSkipReason({ runtime }: TroupeOptions): Promise<string | undefined> {
   const kubectl = findKubectl();
   if (kubectl.binary === undefined) return kubectl.why;
   const noCluster = isCluster() ? whyNoCluster() : undefined;

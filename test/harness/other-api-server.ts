@@ -14,7 +14,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import type { KubectlSession } from './kubectl-session.js';
 import { memoryRecords } from './tls-files.js';
 
-export interface Heard {
+export interface ReceivedRequest {
   readonly method: string;
   readonly url: URL;
   readonly headers: IncomingMessage['headers'];
@@ -25,10 +25,10 @@ export interface Heard {
 }
 
 /** Returns the JSON response, undefined for 404, or null if it wrote to `response` itself. */
-export type Answers = (heard: Heard, response: ServerResponse) => object | null | undefined;
+export type RequestHandler = (heard: ReceivedRequest, response: ServerResponse) => object | null | undefined;
 
 export class OtherApiServer {
-  readonly heard: Heard[] = [];
+  readonly heard: ReceivedRequest[] = [];
 
   private constructor(
     private readonly server: Server,
@@ -39,7 +39,7 @@ export class OtherApiServer {
    * Starts the server behind the Service `name` and registers it for each API version. Resolves once requests are
    * proxied.
    */
-  static async start(k: KubectlSession, name: string, apiVersions: readonly string[], answers: Answers) {
+  static async start(k: KubectlSession, name: string, apiVersions: readonly string[], answers: RequestHandler) {
     const trust = await k.get('configmap -n kube-system extension-apiserver-authentication');
     const namespace = k.namespace ?? 'default';
     const certificates = new Certificates(memoryRecords(), new SystemClock(), new SystemRandom());
@@ -86,7 +86,7 @@ export class OtherApiServer {
       await k.ok(`wait apiservice ${metadata.name} --for=condition=Available --timeout=30s`);
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse, answers: Answers): Promise<void> {
+  async #answer(request: IncomingMessage, response: ServerResponse, answers: RequestHandler): Promise<void> {
     const body = await text(request);
     const heard = {
       method: request.method ?? '',

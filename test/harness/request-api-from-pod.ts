@@ -16,7 +16,12 @@ const program = `
 `;
 
 /** Returns the status or the error message. The caller is the default service account of the session's namespace. */
-export async function askApiFromPod(k: KubectlSession, pod: string, path: string, host = '10.96.0.1'): Promise<string> {
+export async function requestApiFromPod(
+  k: KubectlSession,
+  pod: string,
+  path: string,
+  host = '10.96.0.1',
+): Promise<string> {
   const [{ containerID }] = (await k.get(`pod ${pod}`)).status.containerStatuses;
   const { State } = await new Docker().getContainer(containerID.replace('docker://', '')).inspect();
   const ca = await k.ok("config view --raw -o jsonpath='{.clusters[0].cluster.certificate-authority-data}'");

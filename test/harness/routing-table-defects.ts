@@ -10,7 +10,7 @@ import type {
 } from '../../networking/proxy/routing-table.js';
 import { isHostName, isLine, isToken } from '../../networking/proxy/safe-strings.js';
 
-export function flawsOf(table: RoutingTable): string[] {
+export function findDefects(table: RoutingTable): string[] {
   return [
     ...textFlaws(table),
     ...table.listeners.flatMap((listener) => listenerFlaws(table, listener)),

@@ -10,7 +10,7 @@ import { KubectlSession } from './kubectl-session.js';
 import { deadlineFor } from './deadlines.js';
 
 /** `npm test` selects the bundle, which is what users run and starts in half the time. The default is the compiler's output. */
-export const troupeProgram =
+export const troupeEntryPoint =
   process.env['TROUPE_TEST_PROGRAM'] ?? fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 /** Keeps the DNS queries of test pods from leaving the machine. */
 export const noUpstream = ['--dns-upstream', '127.0.0.1:9'] as const;
@@ -43,11 +43,11 @@ export interface ProcessOwner {
 const spawnOptions = ({ uid, gid, env }: ProcessOwner = {}) => ({ uid, gid, env: { ...process.env, ...env } });
 
 function commandOf(args: readonly string[], { entering = [] }: ProcessOwner = {}): [string, string[]] {
-  const [program, ...line] = [...entering, process.execPath, troupeProgram, ...args];
+  const [program, ...line] = [...entering, process.execPath, troupeEntryPoint, ...args];
   return [program!, line];
 }
 
-export interface Ended {
+export interface ExitResult {
   readonly code: number | null;
   readonly output: string;
 }
@@ -61,7 +61,7 @@ export class TroupeProcess {
   #output = '';
 
   constructor(options: TroupeOptions) {
-    this.dataFolder = options.data ?? newDataFolder();
+    this.dataFolder = options.data ?? newDataDirectory();
     const { runtime = 'simulated', nodes = 1, api = '127.0.0.1:0', flags = [] } = options;
     const dns = runtime === 'docker' ? noUpstream : [];
     const machine = options.asBefore ? [] : ['--runtime', runtime, '--nodes', String(nodes), ...dns];
@@ -134,12 +134,12 @@ export class TroupeProcess {
   }
 
   /** Resolves with the exit code (null after a signal) and the output. */
-  async ended(): Promise<Ended> {
+  async ended(): Promise<ExitResult> {
     return { code: await this.#ended, output: this.#output };
   }
 
   /** Sends a signal and waits for the exit. SIGTERM stops gracefully; SIGKILL simulates a crash. */
-  async stop(signal: 'SIGINT' | 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<Ended> {
+  async stop(signal: 'SIGINT' | 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<ExitResult> {
     this.#child.kill(signal);
     const late = setTimeout(() => this.#child.kill('SIGKILL'), stopDeadlineMs);
     const ended = await this.ended();
@@ -173,6 +173,6 @@ export async function runTroupe(
   return promisify(execFile)(...commandOf(args, owner), spawnOptions(owner));
 }
 
-export function newDataFolder(): string {
+export function newDataDirectory(): string {
   return mkdtempSync(path.join(tmpdir(), 'troupe-test-'));
 }

@@ -2,7 +2,7 @@
 import type { AdmissionPlugin, AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import { splitKey } from '../../schemas/meta/object.js';
 
-export interface Sighting {
+export interface ObservedWrite {
   readonly id: string;
   readonly stage: 'change 1' | 'change 2' | 'check';
   /** For example `CREATE pods/binding`. */
@@ -34,7 +34,7 @@ const VERBS = {
 } as const;
 
 export class WriteRecorder {
-  readonly sightings: Sighting[] = [];
+  readonly sightings: ObservedWrite[] = [];
   /** The distinct writes of system components since the start. */
   readonly ofSystem = new Map<string, SystemWrite>();
   readonly plugIn: AdmissionPlugin = {
@@ -45,8 +45,8 @@ export class WriteRecorder {
   };
 
   /** Returns, for each matching write ID, the admission stages that saw it. */
-  stagesOf(write: string, about: Partial<Sighting> = {}): readonly string[][] {
-    const wanted = Object.entries(about) as [keyof Sighting, string][];
+  stagesOf(write: string, about: Partial<ObservedWrite> = {}): readonly string[][] {
+    const wanted = Object.entries(about) as [keyof ObservedWrite, string][];
     const found = this.sightings.filter(
       (one) => one.write === write && wanted.every(([field, value]) => one[field] === value),
     );
@@ -61,7 +61,7 @@ export class WriteRecorder {
     this.ofSystem.set(JSON.stringify(write), { ...write, name: operation === 'CREATE' ? undefined : name });
   }
 
-  #note(request: AdmissionRequest, stage: Sighting['stage']): undefined {
+  #note(request: AdmissionRequest, stage: ObservedWrite['stage']): undefined {
     const { id, operation, definition, subresource, originator, key, object } = request;
     if (originator.class === 'system') this.#noteSystem(request);
     const write = `${operation} ${definition.type}${subresource === '' ? '' : `/${subresource}`}`;

@@ -6,8 +6,8 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { RoutingTable } from '../../networking/proxy/routing-table.js';
-import { anIngress, aService, edgeTable } from '../harness/ingress-fixtures.js';
-import { EdgeStand } from '../harness/ingress-proxy-fixture.js';
+import { anIngress, aService, routingTableOf } from '../harness/ingress-fixtures.js';
+import { IngressProxyFixture } from '../harness/ingress-proxy-fixture.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
 import { deadlineFor } from '../harness/deadlines.js';
@@ -53,7 +53,7 @@ export async function startProxyPair(
   const received: Received = new Map();
   const backendPorts = new Map<string, number>();
   for (const site of SITES) backendPorts.set(site.name, await startBackend(site, received, teardown));
-  const stand = await EdgeStand.open(programs.haproxy);
+  const stand = await IngressProxyFixture.open(programs.haproxy);
   teardown(() => stand.close());
   const { refused } = await stand.serve(compileSites(backendPorts));
   if (refused.length > 0) throw new Error(`HAProxy refused ${refused.join(', ')}`);
@@ -80,7 +80,7 @@ function compileSites(backendPorts: ReadonlyMap<string, number>): RoutingTable {
     const prefixed = Object.entries(annotations).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]);
     return anIngress(JSON.stringify(spec), { annotations: Object.fromEntries(prefixed) });
   };
-  return edgeTable({
+  return routingTableOf({
     ingresses: Object.fromEntries(SITES.map((site) => [`shop/${site.name}`, ingressOf(site)])),
     services: Object.fromEntries(SITES.map(({ name }) => [`shop/${name}`, aService()])),
     ends: Array.from(backendPorts, ([name, port]) => ({

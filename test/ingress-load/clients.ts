@@ -2,7 +2,7 @@
 import http from 'node:http';
 import http2 from 'node:http2';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EdgePorts } from '../harness/ingress-proxy-fixture.js';
+import type { ProxyPorts } from '../harness/ingress-proxy-fixture.js';
 
 export const HOSTS = { web: 'web.example', calls: 'calls.example' } as const;
 
@@ -13,14 +13,14 @@ const PAUSE_MS = 5;
 const REFUSED = 'NGHTTP2_REFUSED_STREAM';
 const ECHO_MS = 100;
 
-export class EdgeClients {
+export class IngressClients {
   /** `http/1.1 200` → how many. */
   readonly answers: Record<string, number> = {};
   readonly failures: string[] = [];
   #isOver = false;
   readonly #running: Promise<void>[] = [];
 
-  constructor(private readonly ports: Required<EdgePorts>) {}
+  constructor(private readonly ports: Required<ProxyPorts>) {}
 
   start(): void {
     const agent = new http.Agent({ keepAlive: true, maxSockets: 4 });

@@ -9,18 +9,20 @@ import test from 'ava';
 import { machineAddress } from '../../server/process/machine-address.js';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
 import { findServer } from '../harness/debian-binary.js';
-import { askEdge } from '../harness/ingress-proxy-fixture.js';
+import { requestProxy } from '../harness/ingress-proxy-fixture.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { rawApi } from '../harness/raw-api.js';
 import { Changes, firstObjects } from './changes.js';
-import { EdgeClients, HOSTS } from './clients.js';
+import { IngressClients, HOSTS } from './clients.js';
 
 const seconds = Number(process.env['TROUPE_EDGE_SECONDS'] ?? 0);
 const found = findServer('haproxy');
 const missing =
-  (await whyNot({ runtime: 'docker' })) ?? whyNoCluster() ?? (found.binary === undefined ? found.why : undefined);
+  (await findSkipReason({ runtime: 'docker' })) ??
+  whyNoCluster() ??
+  (found.binary === undefined ? found.why : undefined);
 const why = seconds > 0 ? missing : 'npm run check:edge runs it';
 const check = why ? test.skip : test.serial;
 
@@ -46,7 +48,7 @@ check(
     t.teardown(() => cluster.stop());
     await cluster.kubectl.apply(...firstObjects());
     await cluster.kubectl.ok('rollout status deployment/web --timeout=120s');
-    const ask = () => askEdge(ports, { host: HOSTS.web, isTls: true }).catch(() => undefined);
+    const ask = () => requestProxy(ports, { host: HOSTS.web, isTls: true }).catch(() => undefined);
     await until(ask, (answer) => answer?.status === 200);
 
     const changes = new Changes(rawApi(cluster.kubeconfig));
@@ -78,7 +80,7 @@ check(
           if (Date.now() > endMs) throw new Error('the agent makes no pod ready');
       }
     };
-    const clients = new EdgeClients(ports);
+    const clients = new IngressClients(ports);
     clients.start();
     try {
       await Promise.all([change(), kill()]);

@@ -3,7 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { connect, nkeyAuthenticator, type NatsConnection } from '@nats-io/transport-node';
 import test, { type ExecutionContext } from 'ava';
 import { findServer } from '../harness/debian-binary.js';
-import { RightsStage } from './acl-stage.js';
+import { AclStage } from './acl-stage.js';
 
 const found = findServer('nats-server');
 const real = found.binary === undefined ? (title: string) => test.skip(`${title} (${found.why})`, () => {}) : test;
@@ -100,7 +100,7 @@ real('an agent of simulated nodes speaks as each of them and as no other', async
 real(
   'who has no key, or that of another cluster or of a member that was removed, is not let in or hears nothing',
   async (t) => {
-    const stage = new RightsStage(t);
+    const stage = new AclStage(t);
     stage.make(members);
     stage.make({ cluster: 'test', hosts: '1' });
     const gone = stage.secret('prod/node.b/bus.nkey');
@@ -125,9 +125,9 @@ const byKey = (seed: string) => ({ authenticator: nkeyAuthenticator(new TextEnco
 async function connectedAs(
   t: ExecutionContext,
   who: string,
-  options: Parameters<RightsStage['make']>[0],
+  options: Parameters<AclStage['make']>[0],
 ): Promise<NatsConnection> {
-  const stage = new RightsStage(t);
+  const stage = new AclStage(t);
   stage.make(options);
   const nats = await stage.nats();
   const connection = await connect({

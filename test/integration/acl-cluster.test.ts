@@ -10,7 +10,7 @@ import { KubectlSession, until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
 import { runTroupe } from '../harness/troupe-process.js';
 import { root } from '../harness/source-rules.js';
-import { RightsStage } from './acl-stage.js';
+import { AclStage } from './acl-stage.js';
 
 const kubectl = findKubectl();
 const why = whyNoCluster() ?? (kubectl.binary === undefined ? kubectl.why : undefined);
@@ -41,7 +41,7 @@ real(
   'the example of three hosts, two gateways and an agent serves kubectl with the rights of their roles and is refused nothing',
   async (t) => {
     const data = mkdtempSync(path.join(tmpdir(), 'troupe-compose-'));
-    const stage = new RightsStage(t);
+    const stage = new AclStage(t);
     stage.ends(() => rmSync(data, { recursive: true, force: true }));
     stage.make({ cluster: 'prod', hosts: '3', gateways: '2', nodes: 'sim:3' });
     const nats = await stage.nats(example('nats-server.conf'));

@@ -7,7 +7,7 @@ import { generatePermissions, type PermissionsOptions } from '../../cli/commands
 import { NatsServer } from '../harness/nats-server.js';
 import { RedisServer } from '../harness/redis-server.js';
 
-export class RightsStage {
+export class AclStage {
   readonly out = mkdtempSync(path.join(tmpdir(), 'troupe-rights-'));
   readonly #ends: (() => unknown)[] = [];
 

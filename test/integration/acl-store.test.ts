@@ -6,7 +6,7 @@ import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS } from '../../runtime/snaps
 import { PAGE, READ_ASKS, READ_LOG } from '../../runtime/snapshots/redis/read-scripts.js';
 import { storeCommands } from '../../runtime/snapshots/redis/redis-acl.js';
 import { whyNoRedis } from '../harness/redis-server.js';
-import { RightsStage } from './acl-stage.js';
+import { AclStage } from './acl-stage.js';
 
 const why = whyNoRedis();
 const real = why === undefined ? test : (title: string) => test.skip(`${title} (${why})`, () => {});
@@ -143,7 +143,7 @@ test('every command in the scripts of the store is one that hosts may run, and i
 });
 
 async function stageOf(t: { teardown(fn: () => Promise<void>): void }) {
-  const stage = new RightsStage(t);
+  const stage = new AclStage(t);
   stage.make({ cluster: 'prod', hosts: '1', gateways: '1', nodes: 'a' });
   const redis = await stage.redis({ 'enable-debug-command': 'yes' }); // So that nothing but the rights refuses it.
   const [host, gateway] = ['host.host-1', 'gateway.gateway-1'].map((id) =>

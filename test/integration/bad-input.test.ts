@@ -2,7 +2,7 @@
 import type { ExecutionContext } from 'ava';
 import { parse } from 'yaml';
 import { aConfigMap, aDeployment, aPod } from '../harness/a-workload.js';
-import { onCluster, type Place } from '../harness/on-cluster.js';
+import { onCluster, type ClusterTestContext } from '../harness/on-cluster.js';
 import { type RawAnswer, type RawApi, rawApi } from '../harness/raw-api.js';
 
 const check = await onCluster();
@@ -30,7 +30,7 @@ function isRefused(t: ExecutionContext, answer: RawAnswer, { status, reason, mes
 }
 
 /** Runs, and sees that the namespace's objects are what they were. */
-async function storesNothing(t: ExecutionContext, { k }: Place, act: () => Promise<void>): Promise<void> {
+async function storesNothing(t: ExecutionContext, { k }: ClusterTestContext, act: () => Promise<void>): Promise<void> {
   const all = async () =>
     (await k.get('cm,pods,deploy,secrets,services')).items.map(
       ({ metadata }: { metadata: { uid: string; resourceVersion: string } }) =>
@@ -41,10 +41,10 @@ async function storesNothing(t: ExecutionContext, { k }: Place, act: () => Promi
   t.deepEqual(await all(), before);
 }
 
-const api = ({ troupe }: Place): RawApi => rawApi(troupe.kubeconfig);
-const maps = ({ namespace }: Place) => `/api/v1/namespaces/${namespace}/configmaps`;
-const pods = ({ namespace }: Place) => `/api/v1/namespaces/${namespace}/pods`;
-const deployments = ({ namespace }: Place) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
+const api = ({ troupe }: ClusterTestContext): RawApi => rawApi(troupe.kubeconfig);
+const maps = ({ namespace }: ClusterTestContext) => `/api/v1/namespaces/${namespace}/configmaps`;
+const pods = ({ namespace }: ClusterTestContext) => `/api/v1/namespaces/${namespace}/pods`;
+const deployments = ({ namespace }: ClusterTestContext) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
 
 check(
   'who asks for YAML gets it: of an object, a list, an answer to a write and a refusal',

@@ -6,14 +6,14 @@ import test from 'ava';
 import { type RoleName, RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
 import { freePort } from '../harness/nats-server.js';
 import { runTroupe } from '../harness/troupe-process.js';
-import { RightsStage } from './acl-stage.js';
+import { AclStage } from './acl-stage.js';
 
 const why = whyNoCluster();
 const real = why === undefined ? test : (title: string) => test.skip(`${title} (${why})`, () => {});
 
 real('an operator whose key allows chaos reaches hosts, gateways and, through a host, agents', async (t) => {
   const data = mkdtempSync(path.join(tmpdir(), 'troupe-chaos-rights-'));
-  const stage = new RightsStage(t);
+  const stage = new AclStage(t);
   stage.ends(() => rmSync(data, { recursive: true, force: true }));
   stage.make({ cluster: 'c', hosts: '1', gateways: '1', nodes: 'sim:2', allowChaos: true });
   const nats = await stage.nats();

@@ -5,13 +5,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
 import Docker from 'dockerode';
 import { aPod } from '../harness/a-workload.js';
-import { askApiFromPod } from '../harness/request-api-from-pod.js';
+import { requestApiFromPod } from '../harness/request-api-from-pod.js';
 import { ClusterProcesses } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
-const why = await whyNot({ runtime: 'docker' });
+const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;
 const docker = new Docker();
 let cluster: ClusterProcesses;
@@ -43,7 +43,7 @@ const megabytesOf = (pid: number): number =>
 check(`pods reach the API over the bus, since its gateway listens for its own machine alone${skipped}`, async (t) => {
   const reached = await k.run(['exec', 'p', '--', 'nc', '-w', '5', 'kubernetes.default', '443']);
   t.deepEqual([reached.code, reached.stderr], [0, '']);
-  const answer = await askApiFromPod(k, 'p', '/api/v1/namespaces/default/secrets');
+  const answer = await requestApiFromPod(k, 'p', '/api/v1/namespaces/default/secrets');
   t.is(answer, '403', 'by roles, with a certificate for this address');
 });
 

@@ -6,9 +6,10 @@ import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses } from '../harness/cluster-processes.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
-const why = process.getuid?.() === 0 ? await whyNot({ runtime: 'docker' }) : 'only an agent that is root has DNS';
+const why =
+  process.getuid?.() === 0 ? await findSkipReason({ runtime: 'docker' }) : 'only an agent that is root has DNS';
 const check = why ? test.skip : test;
 
 check(`names are found without a control plane${why ? ` (skipped: ${why})` : ''}`, async (t) => {

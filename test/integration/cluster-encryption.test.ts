@@ -4,14 +4,14 @@ import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses, RoleProcess } from '../harness/cluster-processes.js';
 import { until } from '../harness/kubectl-session.js';
-import { newDataFolder, runTroupe } from '../harness/troupe-process.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
 process.env['TROUPE_TEST_SETTING'] = 'cluster';
-const why = await whyNot({});
+const why = await findSkipReason({});
 const check = why ? test.skip : test;
 
-const file = path.join(newDataFolder(), 'encryption.yaml');
+const file = path.join(newDataDirectory(), 'encryption.yaml');
 
 function writeKeys(...names: string[]): void {
   const providers = names.map((name) => {

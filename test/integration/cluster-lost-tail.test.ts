@@ -4,9 +4,9 @@ import test from 'ava';
 import { aPod } from '../harness/a-workload.js';
 import { ClusterProcesses } from '../harness/cluster-processes.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
-const why = await whyNot({});
+const why = await findSkipReason({});
 const check = why ? test.skip : test;
 
 check(

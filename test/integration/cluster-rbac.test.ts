@@ -3,10 +3,10 @@ import test from 'ava';
 import { aPod } from '../harness/a-workload.js';
 import { ClusterProcesses } from '../harness/cluster-processes.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
 process.env['TROUPE_TEST_SETTING'] = 'cluster';
-const why = await whyNot({});
+const why = await findSkipReason({});
 const check = why ? test.skip : test;
 
 check(`in a cluster of processes rights come and go with bindings${why ? ` (skipped: ${why})` : ''}`, async (t) => {

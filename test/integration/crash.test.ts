@@ -9,10 +9,10 @@ import { aConfigMap, aDeployment } from '../harness/a-workload.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { findDocker, TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { type RawApi, rawApi } from '../harness/raw-api.js';
 import { sized } from '../harness/test-size.js';
-import { newDataFolder, startTroupe, type TroupeOptions, type TroupeProcess } from '../harness/troupe-process.js';
+import { newDataDirectory, startTroupe, type TroupeOptions, type TroupeProcess } from '../harness/troupe-process.js';
 
 const dockerPods = Number(process.env['TROUPE_CRASH_PODS'] ?? sized({ short: 8, long: 24 }));
 const simulatedPods = 200;
@@ -22,7 +22,7 @@ const deadlineMs = Math.max(280, dockerPods * 5) * 1_000;
 const deadline = `${deadlineMs / 1_000}s`;
 const patient = { timeoutMs: deadlineMs + 20_000 };
 
-const reasonFor = async (runtime: 'docker' | 'simulated') => (await whyNot({ runtime })) ?? '';
+const reasonFor = async (runtime: 'docker' | 'simulated') => (await findSkipReason({ runtime })) ?? '';
 const missing = { docker: await reasonFor('docker'), simulated: await reasonFor('simulated') };
 const on = (runtime: 'docker' | 'simulated'): typeof test.serial =>
   missing[runtime] ? (test.skip as never) : test.serial;
@@ -114,7 +114,7 @@ async function isWhole(t: ExecutionContext, k: KubectlSession, acknowledged: Map
 }
 
 async function survivesACrash(t: ExecutionContext, options: TroupeOptions, pods: number, image: string): Promise<void> {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   t.teardown(() => rmSync(data, { recursive: true, force: true }));
   const first = await startTroupe(t, { ...options, data });
   const strategy = { rollingUpdate: { maxSurge: '25%', maxUnavailable: '25%' } };

@@ -12,10 +12,10 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import { aPod } from '../harness/a-workload.js';
 import { ManualClock } from '../harness/manual-clock.js';
 import { freePort } from '../harness/nats-server.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
 
-const why = await whyNot({ runtime: 'docker' });
+const why = await findSkipReason({ runtime: 'docker' });
 const withDocker = why ? test.skip : test;
 const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';
 const auth = { '*.shop.example': { username: 'node', password: 'open-sesame' } };

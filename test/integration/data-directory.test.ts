@@ -8,14 +8,14 @@ import { deletionOrder } from '../../server/node/data-directory.js';
 import { aConfigMap, aDeployment } from '../harness/a-workload.js';
 import { RoleProcess } from '../harness/cluster-processes.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
-import { newDataFolder, removeTroupe, runTroupe, startTroupe, TroupeProcess } from '../harness/troupe-process.js';
+import { findSkipReason } from '../harness/on-cluster.js';
+import { newDataDirectory, removeTroupe, runTroupe, startTroupe, TroupeProcess } from '../harness/troupe-process.js';
 
-const why = await whyNot({});
+const why = await findSkipReason({});
 const check: typeof test.serial = why ? (test.skip as never) : test.serial;
 
 function aFolder(t: ExecutionContext): string {
-  const folder = newDataFolder();
+  const folder = newDataDirectory();
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }

@@ -7,7 +7,7 @@ import test, { type ExecutionContext } from 'ava';
 import { deadlineFor } from '../harness/deadlines.js';
 import { findDocker } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
-import { newDataFolder, runTroupe } from '../harness/troupe-process.js';
+import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
 
 const program = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 const found = await findDocker();
@@ -24,7 +24,7 @@ async function duringDemo(
   runtime: 'docker' | 'simulated',
   body: (url: string, output: () => string) => Promise<void>,
 ): Promise<void> {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   const child = spawn(
     process.execPath,
     [program, 'up', '--demo', '--runtime', runtime, '--data', data, '--api', '127.0.0.1:0'],
@@ -65,7 +65,7 @@ test.serial('with simulated pods, the page says so and each answer comes from th
 });
 
 test.serial('a demo that is detached beside a running cluster has its page until the cluster ends', async (t) => {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   t.teardown(() => runTroupe(['down', '--purge', '--yes', '--data', data]));
   const start = ['up', '--detach', '--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
   await runTroupe(start);

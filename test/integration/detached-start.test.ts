@@ -3,14 +3,14 @@ import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { runningCluster } from '../../server/process/run-file.js';
-import { whyNot } from '../harness/on-cluster.js';
-import { newDataFolder, runTroupe } from '../harness/troupe-process.js';
+import { findSkipReason } from '../harness/on-cluster.js';
+import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
 
-const why = await whyNot({ runtime: 'docker' });
+const why = await findSkipReason({ runtime: 'docker' });
 const checkDocker = why ? test.skip : test;
 
 test('a detached start ends when the cluster answers, again does nothing, and down --purge leaves no trace', async (t) => {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   t.teardown(() => rmSync(data, { recursive: true, force: true }));
   const start = ['up', '-d', '--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
   const { stderr } = await runTroupe(start);
@@ -26,7 +26,7 @@ test('a detached start ends when the cluster answers, again does nothing, and do
 });
 
 test('a detached start that fails says why and has the code of the failure', async (t) => {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   t.teardown(() => rmSync(data, { recursive: true, force: true }));
   const start = runTroupe(['up', '--detach', '--runtime', 'simulated', '--bus', 'nats://127.0.0.1:1', '--data', data]);
   const error = (await t.throwsAsync(start)) as Error & { code: number; stderr: string };
@@ -37,7 +37,7 @@ test('a detached start that fails says why and has the code of the failure', asy
 checkDocker(
   `several nodes in Docker become one, and the start says so${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
-    const data = newDataFolder();
+    const data = newDataDirectory();
     t.teardown(() => runTroupe(['down', '--purge', '--yes', '--data', data]));
     const start = ['up', '--detach', '--runtime', 'docker', '--nodes', '3', '--api', '127.0.0.1:0', '--data', data];
     t.regex((await runTroupe(start)).stderr, /^The docker runtime runs one node, not 3\. .*--runtime simulated$/m);

@@ -5,10 +5,10 @@ import test from 'ava';
 import { aDatabase } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
-import { newDataFolder, runTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
+import { findSkipReason } from '../harness/on-cluster.js';
+import { newDataDirectory, runTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
 
-const why = await whyNot({ runtime: 'docker' });
+const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;
 
 const database = aDatabase(TEST_IMAGE);
@@ -70,7 +70,7 @@ check('a volume that is retained stays when its claim goes, and with the state, 
 });
 
 check('a database of simulated nodes that stood in for Docker runs on the machine once Docker is there', async (t) => {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   const env = { DOCKER_HOST: `unix://${data}/none.sock` };
   const before = await startTroupe(undefined, { data, asBefore: true, as: { env } });
   await before.kubectl.apply(database);

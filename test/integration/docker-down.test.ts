@@ -3,10 +3,10 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { TEST_IMAGE } from '../harness/images.js';
-import { whyNot } from '../harness/on-cluster.js';
-import { newDataFolder, runTroupe, startTroupe } from '../harness/troupe-process.js';
+import { findSkipReason } from '../harness/on-cluster.js';
+import { newDataDirectory, runTroupe, startTroupe } from '../harness/troupe-process.js';
 
-const why = await whyNot({ runtime: 'docker' });
+const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;
 
 /** Says in its claim when it was told to end. */
@@ -50,7 +50,7 @@ check(
     const containerId = async () => (await k.get('pod db')).status.containerStatuses[0].containerID;
     const before = await containerId();
 
-    const copy = newDataFolder();
+    const copy = newDataDirectory();
     t.teardown(() => rmSync(copy, { recursive: true, force: true }));
     mkdirSync(copy, { recursive: true });
     for (const name of ['cluster-id', 'store'])

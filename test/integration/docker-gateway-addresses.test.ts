@@ -5,10 +5,10 @@ import path from 'node:path';
 import test from 'ava';
 import { machineAddress } from '../../server/process/machine-address.js';
 import { findServer } from '../harness/debian-binary.js';
-import { askEdge } from '../harness/ingress-proxy-fixture.js';
+import { requestProxy } from '../harness/ingress-proxy-fixture.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
 
 /** That of the tests' own network (tools/test-runner/test-engine.ts), in which nobody else has the pool's addresses. */
@@ -17,7 +17,7 @@ const POOL = ['192.168.77.200', '192.168.77.201'] as const;
 
 const found = findServer('haproxy');
 const why =
-  (await whyNot({ runtime: 'docker' })) ??
+  (await findSkipReason({ runtime: 'docker' })) ??
   (found.binary === undefined ? found.why : undefined) ??
   (machineAddress() === MACHINE ? undefined : "it adds addresses, so it takes a network of the tests' own");
 const check = why ? test.skip : test.serial;
@@ -56,7 +56,7 @@ check(
     const k = troupe.kubectl;
     const answersAs = (name: string, address: string, port = http) =>
       until(
-        () => askEdge({ address, http: port, https }, { host: 'any.example' }).catch(() => undefined),
+        () => requestProxy({ address, http: port, https }, { host: 'any.example' }).catch(() => undefined),
         (answer) => answer?.headers.location?.startsWith(`http://${name}:`) === true,
       );
     const isAt = async (name: string, address: string) => {

@@ -8,7 +8,7 @@ import { aConfigMap, aPod } from '../harness/a-workload.js';
 import { engineForGroup } from '../harness/engine-proxy.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { whyNotReadable } from '../harness/other-users.js';
 import { type ProcessOwner, runTroupe, startTroupe, TroupeProcess } from '../harness/troupe-process.js';
 
@@ -16,7 +16,7 @@ const user = { uid: 65_432, gid: 65_433 };
 
 const why =
   (process.getuid?.() === 0 ? undefined : 'only root can start processes of another user') ??
-  (await whyNot({ runtime: 'docker' })) ??
+  (await findSkipReason({ runtime: 'docker' })) ??
   whyNotReadable();
 const check = why ? test.skip : test.serial;
 

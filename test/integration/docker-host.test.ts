@@ -6,10 +6,10 @@ import test from 'ava';
 import { aPod } from '../harness/a-workload.js';
 import { engineOverTcp } from '../harness/engine-proxy.js';
 import { findDocker, TEST_IMAGE } from '../harness/images.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 
-const why = await whyNot({ runtime: 'docker' });
+const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;
 
 check(

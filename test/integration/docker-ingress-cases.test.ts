@@ -6,15 +6,15 @@ import test, { type ExecutionContext } from 'ava';
 import { makeCertificate } from '../../gateway/access/certificate.js';
 import { aPod } from '../harness/a-workload.js';
 import { findServer } from '../harness/debian-binary.js';
-import { type Answer, type Asked, askEdge } from '../harness/ingress-proxy-fixture.js';
+import { type Answer, type ProxyRequest, requestProxy } from '../harness/ingress-proxy-fixture.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { removeTroupe, TroupeProcess } from '../harness/troupe-process.js';
 
 const found = findServer('haproxy');
-const why = (await whyNot({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
+const why = (await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
 const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>
   why ? test.skip(`${title} (skipped: ${why})`, body) : test(title, body);
 
@@ -183,8 +183,8 @@ const objects = [
 ];
 
 const ports = { http: await freePort(), https: await freePort() };
-const ask = (host: string, url = '/', more: Partial<Asked> = {}): Promise<Answer> =>
-  askEdge(ports, { host, path: url, ...more });
+const ask = (host: string, url = '/', more: Partial<ProxyRequest> = {}): Promise<Answer> =>
+  requestProxy(ports, { host, path: url, ...more });
 const statusOf = async (...args: Parameters<typeof ask>): Promise<number> => (await ask(...args)).status;
 const waitFor = (status: number, ...args: Parameters<typeof ask>) =>
   until(

@@ -5,15 +5,15 @@ import path from 'node:path';
 import test from 'ava';
 import { aDeployment } from '../harness/a-workload.js';
 import { findServer } from '../harness/debian-binary.js';
-import { askEdge, certificateFor } from '../harness/ingress-proxy-fixture.js';
+import { requestProxy, certificateFor } from '../harness/ingress-proxy-fixture.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 
 const found = findServer('haproxy');
-const why = (await whyNot({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
+const why = (await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
 const check = why ? test.skip : test.serial;
 
 const page = 'mkdir /www; hostname > /www/index.html; httpd -p 8080 -h /www; trap "exit 0" TERM; sleep 100000 & wait';
@@ -62,7 +62,7 @@ check(
     const k = troupe.kubectl;
     /** The status and the page, or why there is none. */
     const ask = (host: string, isTls = false): Promise<string> =>
-      askEdge(ports, { host, isTls }).then(
+      requestProxy(ports, { host, isTls }).then(
         ({ status, body }) => `${status} ${body.trim()}`,
         ({ code }: NodeJS.ErrnoException) => code ?? '',
       );
@@ -89,7 +89,7 @@ check(
     await k.ok('create ingress tls --rule=tls.example/*=web:80,tls=own');
     await k.ok(`create secret tls own --cert=${certificateFile} --key=${keyFile}`);
     await until(
-      async () => (await askEdge(ports, { host: 'tls.example', isTls: true })).certificate,
+      async () => (await requestProxy(ports, { host: 'tls.example', isTls: true })).certificate,
       (name) => name === 'tls.example',
     );
     t.regex(await ask('tls.example'), /^308 /);

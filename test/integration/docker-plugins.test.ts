@@ -11,11 +11,12 @@ import { DRIVER } from '../harness/csi/directory-driver.js';
 import { TestDevicePlugin } from '../harness/device-plugin.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 
 const isRoot = process.getuid?.() === 0;
-const why = (await whyNot({ runtime: 'docker' })) ?? (isRoot ? undefined : 'storage drivers need a node that is root');
+const why =
+  (await findSkipReason({ runtime: 'docker' })) ?? (isRoot ? undefined : 'storage drivers need a node that is root');
 const check = why ? test.skip : test.serial;
 
 const program = fileURLToPath(new URL('../harness/csi/main.js', import.meta.url));

@@ -8,7 +8,7 @@ import type { ExecutionContext } from 'ava';
 import { parse } from 'yaml';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { issueCertificate } from '../../cli/commands/users/issue-certificate.js';
-import { everyRoute, titleOf, type Try, wronglyAnswered } from '../harness/every-route.js';
+import { everyRoute, titleOf, type RouteProbe, findWrongResponses } from '../harness/every-route.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster, type RunningTroupe } from '../harness/on-cluster.js';
 import { OtherApiServer } from '../harness/other-api-server.js';
@@ -39,7 +39,7 @@ const gadgets = {
 };
 
 /** Over one connection of HTTP/2. Each upgrade needs one of its own. */
-function asking(t: ExecutionContext, { url, kubeconfig }: RunningTroupe, identity: SecureContextOptions): Try {
+function asking(t: ExecutionContext, { url, kubeconfig }: RunningTroupe, identity: SecureContextOptions): RouteProbe {
   const [{ cluster }] = parse(readFileSync(kubeconfig, 'utf8')).clusters;
   const ca = Buffer.from(cluster['certificate-authority-data'], 'base64');
   const tls = { secureContext: createSecureContext({ ca, ...identity }) };
@@ -94,8 +94,8 @@ check('a user without rights, and nobody, get only what the default roles give t
   const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
   t.teardown(() => client.close());
   const { certificatePem: cert, keyPem: key } = await issueCertificate(client, { name: 'jane', groups: [], days: 1 });
-  t.deepEqual(await wronglyAnswered(routes, 'jane', asking(t, troupe, { cert, key })), []);
-  t.deepEqual(await wronglyAnswered(routes, undefined, asking(t, troupe, {})), []);
+  t.deepEqual(await findWrongResponses(routes, 'jane', asking(t, troupe, { cert, key })), []);
+  t.deepEqual(await findWrongResponses(routes, undefined, asking(t, troupe, {})), []);
   const passedOn = other.heard.filter(({ headers }) => headers['x-remote-user'] === 'jane');
   const beyondDiscovery = passedOn.filter(({ method, url }) => method !== 'GET' || !url.pathname.endsWith(OTHER));
   t.true(passedOn.length > 0);

@@ -2,14 +2,14 @@
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
-import { onOwnMachine } from '../harness/isolated-machine.js';
+import { onIsolatedMachine } from '../harness/isolated-machine.js';
 
 const image = TEST_IMAGE;
 const idle = { image, command: ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'] };
 /** It is no DNS, but says who was reached at its port. */
 const server = { image, command: ['sh', '-c', 'exec nc -ll -p 53 -e hostname'] };
 
-onOwnMachine('pods ask the address of kube-dns, which refuses until a pod serves it', async (t, machine) => {
+onIsolatedMachine('pods ask the address of kube-dns, which refuses until a pod serves it', async (t, machine) => {
   const { kubectl: k } = await machine.start({ flags: ['--dns', 'external'] });
   await k.apply(aPod('tool', idle));
   await k.ok('wait --for=condition=Ready pod tool --timeout=60s');

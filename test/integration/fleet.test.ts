@@ -10,7 +10,7 @@ import { findServer } from '../harness/debian-binary.js';
 import { until } from '../harness/kubectl-session.js';
 import { whyNotReadable } from '../harness/other-users.js';
 import { root } from '../harness/source-rules.js';
-import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 
 const why = process.getuid?.() === 0 ? (whyNoCluster() ?? whyNotReadable()) : 'needs root';
 const inLab = why ? test.skip : test.serial;
@@ -36,17 +36,17 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];
   const users = usersOf(m1);
 
-  const plan = await typedIn(m1, 'init', '--dry-run', ...simulated);
+  const plan = await runOn(m1, 'init', '--dry-run', ...simulated);
   t.regex(plan.stderr, /m1 \(10\.250\.0\.1\).*6443 \(Kubernetes API\).*No changes were made/s);
   t.false(existsSync(m1.fileIn('etc/troupe')));
 
   const audit = ['--audit-policy', path.join(root, 'deploy', 'examples', 'audit-policy.yaml')];
-  const token = tokenIn(await okIn(m1, 'init', ...audit, ...simulated));
-  t.regex((await typedIn(m2, 'join', token.slice(0, -3))).stderr, /the join token is incomplete or corrupted/);
-  await okIn(m2, 'join', token, ...simulated);
+  const token = parseJoinToken(await mustRunOn(m1, 'init', ...audit, ...simulated));
+  t.regex((await runOn(m2, 'join', token.slice(0, -3))).stderr, /the join token is incomplete or corrupted/);
+  await mustRunOn(m2, 'join', token, ...simulated);
 
   const rows = await until<readonly Row[]>(
-    async () => JSON.parse(await okIn(m1, 'machines', '-o', 'json')),
+    async () => JSON.parse(await mustRunOn(m1, 'machines', '-o', 'json')),
     (machines) => machines.every(({ node }) => node === 'Ready'),
   );
   t.deepEqual(
@@ -54,28 +54,28 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
     ['m1 control', 'm2 pods'],
   );
   t.regex(readFileSync(m1.fileIn('var/lib/troupe-machine/gateway/audit.log'), 'utf8'), /"name":"machine\.m2"/);
-  const ends: readonly { what: string }[] = JSON.parse(await okIn(m1, 'certs', '-o', 'json'));
+  const ends: readonly { what: string }[] = JSON.parse(await mustRunOn(m1, 'certs', '-o', 'json'));
   t.true(ends.some(({ what }) => what === 'NATS on m1'));
 
   const starts = () =>
     readFileSync(m2.fileIn('var/lib/troupe-machine/run.log'), 'utf8').match(/Started the processes of m2 in /g);
   t.regex(
-    (await typedIn(m2, 'join', token, '--dry-run')).stderr,
+    (await runOn(m2, 'join', token, '--dry-run')).stderr,
     /m2 would reconnect to its cluster.*No changes were made/s,
   );
   for (const words of [
     ['token', '--control'],
     ['replace', 'm2'],
   ]) {
-    const { code, stderr } = await typedIn(m2, 'join', tokenIn(await okIn(m1, 'machines', ...words)));
+    const { code, stderr } = await runOn(m2, 'join', parseJoinToken(await mustRunOn(m1, 'machines', ...words)));
     t.is(code, 1);
     t.regex(stderr, /no changes were made.*m2 is already in the cluster/s);
   }
   t.is(starts()?.length, 1);
-  t.regex((await typedIn(m1, 'machines', 'drain', 'm1')).stderr, /m1 is drained, but it runs the only Redis primary/);
+  t.regex((await runOn(m1, 'machines', 'drain', 'm1')).stderr, /m1 is drained, but it runs the only Redis primary/);
 
   for (const machine of [m2, m1]) {
-    await okIn(machine, 'reset', '--yes');
+    await mustRunOn(machine, 'reset', '--yes');
     for (const left of ['etc/troupe', 'var/lib/troupe-machine']) t.false(existsSync(machine.fileIn(left)), left);
   }
   t.is(usersOf(m1), users);

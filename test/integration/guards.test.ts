@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { until } from '../harness/kubectl-session.js';
-import { onCluster, type Place } from '../harness/on-cluster.js';
+import { onCluster, type ClusterTestContext } from '../harness/on-cluster.js';
 import { rawApi } from '../harness/raw-api.js';
 
 /** No token can be asked for that ends within ten minutes, so a second cluster takes those of a key that the test has. */
@@ -23,7 +23,7 @@ const encoded = (value: unknown) => Buffer.from(JSON.stringify(value)).toString(
 const decoded = (part: string) => JSON.parse(Buffer.from(part, 'base64url').toString());
 
 /** `ci` is a service account. Answers what a bearer of its token, or of another one, is told: a code and a text. */
-async function asBearer({ k, troupe }: Place) {
+async function asBearer({ k, troupe }: ClusterTestContext) {
   await k.ok('create serviceaccount ci');
   const own = (await k.ok('create token ci')).trim();
   const api = rawApi(troupe.kubeconfig);

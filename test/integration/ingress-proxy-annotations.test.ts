@@ -2,8 +2,13 @@
 import test from 'ava';
 import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from '../harness/debian-binary.js';
-import { anIngress, aService, edgeTable } from '../harness/ingress-fixtures.js';
-import { type Answer, type Asked, EdgeStand, type End } from '../harness/ingress-proxy-fixture.js';
+import { anIngress, aService, routingTableOf } from '../harness/ingress-fixtures.js';
+import {
+  type Answer,
+  type ProxyRequest,
+  IngressProxyFixture,
+  type EchoEndpoint,
+} from '../harness/ingress-proxy-fixture.js';
 
 const found = findServer('haproxy');
 if (found.binary === undefined) test.skip(`annotations of ingress-nginx work: ${found.why}`, () => {});
@@ -49,10 +54,10 @@ const cases: Readonly<Record<string, Case>> = {
 
 function run(program: string): void {
   test('annotations of ingress-nginx do over HTTP what they say', async (t) => {
-    const stand = await EdgeStand.open(program);
+    const stand = await IngressProxyFixture.open(program);
     t.teardown(() => stand.close());
     const endsOf = async (name: string): Promise<EndpointSliceItem> => {
-      const { address, port }: End = await stand.end(name);
+      const { address, port }: EchoEndpoint = await stand.end(name);
       const ports = [{ name: 'http', protocol: 'TCP', port }] as const;
       return { service: `shop/${name}`, family: 'IPv4', ports, ends: [{ addresses: [address], ready: true }] };
     };
@@ -60,14 +65,14 @@ function run(program: string): void {
       [`shop/${host}`, ingressOf(host, one)] as const,
       ...(one.beside ? [[`shop/${host}.2`, ingressOf(host, one.beside)] as const] : []),
     ]);
-    const table = edgeTable({
+    const table = routingTableOf({
       ingresses: Object.fromEntries(ingresses),
       services: { 'shop/web': aService(), 'shop/next': aService() },
       ends: [await endsOf('web'), await endsOf('next')],
       secrets: { 'shop/users': { auth: Buffer.from(`ann:${HASH}`).toString('base64') } },
     });
     t.deepEqual((await stand.serve(table)).refused, []);
-    const ask = async (host: string, more: Partial<Asked> = {}) => stand.ask({ host, ...more });
+    const ask = async (host: string, more: Partial<ProxyRequest> = {}) => stand.ask({ host, ...more });
     const urlOf = ({ body }: Answer) => JSON.parse(body).url;
 
     t.is(urlOf(await ask('rewrite.example', { path: '/APP/a/b?c=d' })), '/a/b?c=d');

@@ -4,8 +4,8 @@ import http from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import test from 'ava';
 import { findServer } from '../harness/debian-binary.js';
-import { anIngress, aService, edgeTable } from '../harness/ingress-fixtures.js';
-import { EdgeStand } from '../harness/ingress-proxy-fixture.js';
+import { anIngress, aService, routingTableOf } from '../harness/ingress-fixtures.js';
+import { IngressProxyFixture } from '../harness/ingress-proxy-fixture.js';
 
 const found = findServer('haproxy');
 if (found.binary === undefined) test.skip(`requests can't be smuggled: ${found.why}`, () => {});
@@ -39,7 +39,7 @@ const ruleFor = (host: string, path: string, service: string) =>
 
 function run(program: string): void {
   test('no request reaches the pod of another tenant, however it is written', async (t) => {
-    const stand = await EdgeStand.open(program);
+    const stand = await IngressProxyFixture.open(program);
     t.teardown(() => stand.close());
     const seen: string[] = [];
     // It believes what few servers still do.
@@ -65,7 +65,7 @@ function run(program: string): void {
       ruleFor('a.example', '/own', 'other'),
       ruleFor('b.example', '/', 'other'),
     ];
-    const table = edgeTable({
+    const table = routingTableOf({
       ingresses: { 'shop/a': anIngress(`{ ingressClassName: troupe, rules: [${rules.join()}] }`) },
       services: { 'shop/web': aService(), 'shop/other': aService() },
       ends: [endsOf('web', (lenient.address() as AddressInfo).port), endsOf('other', other.port)],

@@ -15,10 +15,15 @@ import type {
 } from '../../networking/proxy/routing-table.js';
 import type { BackendPool, BackendTls } from '../../networking/proxy/backend-pool.js';
 import { findServer } from '../harness/debian-binary.js';
-import { byDefault, PODS, scenarios, scenarioTitle } from '../harness/ingress-scenarios.js';
+import { defaultBackendTable, PODS, scenarios, scenarioTitle } from '../harness/ingress-scenarios.js';
 import { freePort } from '../harness/nats-server.js';
 import { rsaCertificate, weakCertificate } from '../harness/rsa-certificate.js';
-import { type Asked, certificateFor, EdgeStand, type End } from '../harness/ingress-proxy-fixture.js';
+import {
+  type ProxyRequest,
+  certificateFor,
+  IngressProxyFixture,
+  type EchoEndpoint,
+} from '../harness/ingress-proxy-fixture.js';
 
 const found = findServer('haproxy');
 if (found.binary === undefined) test.skip(`HAProxy serves an edge table: ${found.why}`, () => {});
@@ -43,7 +48,7 @@ const ANNS_HASH = '$6$abcdefgh$ltjgWl6579NluT/Vi1nwEvcil.G5Nbc4NiXZaNGStk8PSwGfQ
 
 interface Parts {
   readonly hosts: readonly VirtualHost[];
-  readonly ends: Readonly<Record<string, readonly End[]>>;
+  readonly ends: Readonly<Record<string, readonly EchoEndpoint[]>>;
   readonly names?: readonly ServerName[];
   readonly certificates?: RoutingTable['certificates'];
 }
@@ -64,9 +69,9 @@ const tableOf = ({ hosts, ends, names = [], certificates = {} }: Parts): Routing
 
 /** One HAProxy serves all cases, one after another. */
 function run(program: string): void {
-  let stand: EdgeStand;
-  let [a, b]: End[] = [];
-  const answers = async (t: ExecutionContext, cases: readonly (readonly [Asked, string | number])[]) => {
+  let stand: IngressProxyFixture;
+  let [a, b]: EchoEndpoint[] = [];
+  const answers = async (t: ExecutionContext, cases: readonly (readonly [ProxyRequest, string | number])[]) => {
     for (const [asked, expected] of cases) {
       const { status, headers } = await stand.ask(asked);
       t.is(status === 200 ? headers['x-end'] : status, expected, `${JSON.stringify(asked)} ${JSON.stringify(headers)}`);
@@ -74,7 +79,7 @@ function run(program: string): void {
   };
 
   test.before(async () => {
-    stand = await EdgeStand.open(program);
+    stand = await IngressProxyFixture.open(program);
     [a, b] = [await stand.end('a'), await stand.end('b')];
   });
   test.after.always(() => stand?.close());
@@ -620,13 +625,13 @@ function run(program: string): void {
 
   test.serial("HAProxy answers the scenarios of Kubernetes' ingress-controller-conformance", async (t) => {
     const pods = await Promise.all(Array.from({ length: PODS }, (_, i) => stand.end(`pod ${i}`)));
-    const endOf = new Map<string, End>();
+    const endOf = new Map<string, EchoEndpoint>();
     for (const [table, cases] of Map.groupBy(scenarios, (one) => one.table)) {
       const pools: Record<string, BackendPool> = {};
       for (const [id, pool] of Object.entries(table.pools)) {
         const { source } = pool;
         if (!endOf.has(source)) endOf.set(source, await stand.end(source));
-        const ends = table === byDefault ? pods : [endOf.get(source)!];
+        const ends = table === defaultBackendTable ? pods : [endOf.get(source)!];
         pools[id] = { ...pool, ends: ends.map(({ address, port }) => ({ address, port })) };
       }
       t.deepEqual((await stand.serve({ ...table, pools })).refused, []);
@@ -634,11 +639,12 @@ function run(program: string): void {
         const { port, host: name = '', path = '/', method = 'GET' } = scenario.request;
         const { status, headers, certificate } = await stand.ask({ host: name, path, method, isTls: port === 443 });
         const outcome = status === 200 ? String(headers['x-end']) : String(status);
-        const expected = table === byDefault ? /^pod \d$/ : new RegExp(`^${scenario.outcome.replace(/ .*/, '')}$`);
+        const expected =
+          table === defaultBackendTable ? /^pod \d$/ : new RegExp(`^${scenario.outcome.replace(/ .*/, '')}$`);
         t.regex(outcome, expected, scenarioTitle(scenario));
         if (port === 443) t.is(certificate, name);
       }
-      if (table !== byDefault) continue;
+      if (table !== defaultBackendTable) continue;
       const seen = new Set<unknown>();
       for (let i = 0; i < 2 * PODS; i++) seen.add((await stand.ask({ host: 'a.example' })).headers['x-end']);
       t.is(seen.size, PODS);
@@ -648,7 +654,7 @@ function run(program: string): void {
   test.serial('another agent finds it again and changes nothing', async (t) => {
     const table = tableOf({ hosts: [host('a.example', rule('r1', '/', 'a'))], ends: { a: [a!] } });
     await stand.serve(table);
-    const other = EdgeStand.driverIn(stand.folder, program);
+    const other = IngressProxyFixture.driverIn(stand.folder, program);
     t.is((await stand.serve(table, other)).applied, 'unchanged');
     other.stop();
   });
@@ -683,7 +689,7 @@ function run(program: string): void {
 }
 
 /** Bytes that go through an upgraded connection, and come back. */
-async function openWebSocket(stand: EdgeStand, end: End) {
+async function openWebSocket(stand: IngressProxyFixture, end: EchoEndpoint) {
   await stand.serve(tableOf({ hosts: [host('a.example', rule('r1', '/', 'a'))], ends: { a: [end] } }));
   const headers = {
     host: 'a.example',

@@ -1,7 +1,7 @@
 /** APIs of other servers, as a user of kubectl sees them. */
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
-import { type Answers, OtherApiServer } from '../harness/other-api-server.js';
+import { type RequestHandler, OtherApiServer } from '../harness/other-api-server.js';
 
 const check = await onCluster({ nodes: 1 });
 
@@ -9,7 +9,7 @@ const VERSION = 'wardle.example.com/v1alpha1';
 const NAME = 'v1alpha1.wardle.example.com';
 
 /** Keeps flunders, as the sample API server does. */
-function flunders(): Answers {
+function flunders(): RequestHandler {
   const kept = new Map<string, any>();
   const watchers = new Set<(event: object) => void>();
   const tell = (type: string, object: object) => {

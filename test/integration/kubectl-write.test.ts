@@ -4,18 +4,18 @@ import path from 'node:path';
 import { aConfigMap, aDeployment, aPod } from '../harness/a-workload.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';
 import { until } from '../harness/kubectl-session.js';
-import { onCluster, type Place } from '../harness/on-cluster.js';
+import { onCluster, type ClusterTestContext } from '../harness/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });
 
-function aFile({ troupe }: Place, name: string, content: string): string {
+function aFile({ troupe }: ClusterTestContext, name: string, content: string): string {
   const file = path.join(troupe.dataFolder, name);
   writeFileSync(file, content);
   return file;
 }
 
 /** An editor for `kubectl edit`: runs sed over the file, and keeps what it was shown in `<name>.seen`. */
-function anEditor(place: Place, name: string, script: string): Record<string, string> {
+function anEditor(place: ClusterTestContext, name: string, script: string): Record<string, string> {
   const file = aFile(place, name, `#!/bin/sh\ncat "$1" >> "$0.seen"\nexec sed -i '${script}' "$1"\n`);
   chmodSync(file, 0o755);
   return { KUBE_EDITOR: file };

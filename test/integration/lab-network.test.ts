@@ -7,10 +7,10 @@ import { aPod } from '../harness/a-workload.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { KubectlSession, RunningCommand, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
 const program = fileURLToPath(new URL('../../tools/lab/main.js', import.meta.url));
-const why = process.getuid?.() === 0 ? ((await whyNot({ runtime: 'docker' })) ?? whyNoCluster()) : 'needs root';
+const why = process.getuid?.() === 0 ? ((await findSkipReason({ runtime: 'docker' })) ?? whyNoCluster()) : 'needs root';
 const inLab = why ? test.skip : test.serial;
 const skipped = why ? ` (skipped: ${why})` : '';
 const startDeadlineMs = 180_000;

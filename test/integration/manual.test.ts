@@ -13,7 +13,7 @@ import { findServer } from '../harness/debian-binary.js';
 import { findKubectl } from '../harness/kubectl.js';
 import { installCommand, scriptOf } from '../harness/manual.js';
 import { freePort } from '../harness/nats-server.js';
-import { type OwnMachine, onOwnMachine } from '../harness/isolated-machine.js';
+import { type IsolatedMachine, onIsolatedMachine } from '../harness/isolated-machine.js';
 import { root } from '../harness/source-rules.js';
 
 const kubectl = findKubectl();
@@ -29,7 +29,7 @@ const cleanUp = `trap 'for data in .troupe .troupe-large; do
 done' EXIT`;
 
 /** Runs a script in a new directory that looks like a checkout, and returns its output. Fails at the first error. */
-async function run(t: ExecutionContext, script: string, machine?: OwnMachine): Promise<string> {
+async function run(t: ExecutionContext, script: string, machine?: IsolatedMachine): Promise<string> {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-manual-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
   for (const name of ['package.json', 'cli']) symlinkSync(path.join(root, name), path.join(directory, name));
@@ -80,45 +80,54 @@ function signalGroup(group: number, signal: NodeJS.Signals): void {
 const unless = <Declare>(why: string | undefined, declare: Declare) =>
   why === undefined ? declare : (title: string) => test.skip(`${title} (skipped: ${why})`, () => {});
 
-unless(whyNoKubectl, onOwnMachine)('the quick start runs the demo, survives a crash and scales', async (t, machine) => {
-  const output = await run(t, scriptOf('getting-started/quick-start.md'), machine);
-  t.regex(output, /^hello +\d\/5 /m);
-  t.is(output.match(/deployment "hello" successfully rolled out/g)?.length, 2);
-});
+unless(whyNoKubectl, onIsolatedMachine)(
+  'the quick start runs the demo, survives a crash and scales',
+  async (t, machine) => {
+    const output = await run(t, scriptOf('getting-started/quick-start.md'), machine);
+    t.regex(output, /^hello +\d\/5 /m);
+    t.is(output.match(/deployment "hello" successfully rolled out/g)?.length, 2);
+  },
+);
 
 const whyNoTutorial = whyNoKubectl ?? whyNoServers() ?? (haproxy.binary === undefined ? haproxy.why : undefined);
 
-unless(whyNoTutorial, onOwnMachine)("the tutorial's database keeps its data, and HTTPS works", async (t, machine) => {
-  // Tests reach no registry, so Debian's PostgreSQL takes the place of the official image.
-  const docker = new Docker({ socketPath: new URL(machine.owner.env!['DOCKER_HOST']!).pathname });
-  await makeServerImages(docker);
-  await docker.getImage('troupe/test-postgresql:1').tag({ repo: 'postgres', tag: '15' });
-  const output = await run(t, scriptOf('getting-started/first-application.md'), machine);
-  t.regex(output, /^ +42$/m);
-  t.regex(output, /^ok$/m);
-});
+unless(whyNoTutorial, onIsolatedMachine)(
+  "the tutorial's database keeps its data, and HTTPS works",
+  async (t, machine) => {
+    // Tests reach no registry, so Debian's PostgreSQL takes the place of the official image.
+    const docker = new Docker({ socketPath: new URL(machine.owner.env!['DOCKER_HOST']!).pathname });
+    await makeServerImages(docker);
+    await docker.getImage('troupe/test-postgresql:1').tag({ repo: 'postgres', tag: '15' });
+    const output = await run(t, scriptOf('getting-started/first-application.md'), machine);
+    t.regex(output, /^ +42$/m);
+    t.regex(output, /^ok$/m);
+  },
+);
 
-unless(whyNoKubectl, onOwnMachine)('one node is installed, shared, restored and uninstalled', async (t, machine) => {
-  const [backUp, restore, deleteOldStore] = scriptOf('operations/backup-and-restore.md').split(
-    /(?<=troupe up --detach\n)/,
-  );
-  const script = [
-    scriptOf('install/single-node.md'),
-    scriptOf('security/rbac.md'),
-    'kubectl --kubeconfig jane.kubeconfig get secrets || true',
-    'kubectl create configmap kept',
-    backUp,
-    'kubectl delete configmap kept',
-    restore,
-    'kubectl get configmap kept',
-    deleteOldStore,
-    scriptOf('install/uninstall.md'),
-    'test ! -e .troupe',
-  ];
-  const output = await run(t, script.join('\n'), machine);
-  t.regex(output, /User "jane" cannot list resource "secrets"/);
-  t.regex(output, /^kept +0 /m);
-});
+unless(whyNoKubectl, onIsolatedMachine)(
+  'one node is installed, shared, restored and uninstalled',
+  async (t, machine) => {
+    const [backUp, restore, deleteOldStore] = scriptOf('operations/backup-and-restore.md').split(
+      /(?<=troupe up --detach\n)/,
+    );
+    const script = [
+      scriptOf('install/single-node.md'),
+      scriptOf('security/rbac.md'),
+      'kubectl --kubeconfig jane.kubeconfig get secrets || true',
+      'kubectl create configmap kept',
+      backUp,
+      'kubectl delete configmap kept',
+      restore,
+      'kubectl get configmap kept',
+      deleteOldStore,
+      scriptOf('install/uninstall.md'),
+      'test ! -e .troupe',
+    ];
+    const output = await run(t, script.join('\n'), machine);
+    t.regex(output, /User "jane" cannot list resource "secrets"/);
+    t.regex(output, /^kept +0 /m);
+  },
+);
 
 test.serial('flags override the configuration file', async (t) => {
   const output = await run(t, scriptOf('install/configuration.md'));

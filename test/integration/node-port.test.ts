@@ -8,10 +8,10 @@ import { parse } from 'yaml';
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
 
-const why = await whyNot({ runtime: 'docker' });
+const why = await findSkipReason({ runtime: 'docker' });
 const withDocker = why ? test.serial.skip : test.serial;
 const title = (what: string) => (why ? `${what} (skipped: ${why})` : what);
 

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { root } from '../harness/source-rules.js';
-import { newDataFolder } from '../harness/troupe-process.js';
+import { newDataDirectory } from '../harness/troupe-process.js';
 import { unsharedPssKb } from '../harness/unshared-memory.js';
 
 /** The kernel's kB are 1,024 bytes. */
@@ -29,7 +29,7 @@ function usersPath(): string {
 
 /** In a process group of its own, as a terminal's. */
 async function npmStart(t: ExecutionContext): Promise<Started> {
-  const data = newDataFolder();
+  const data = newDataDirectory();
   const flags = ['--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
   const npm = spawn('npm', ['start', '--', ...flags], {
     cwd: root,

@@ -7,7 +7,7 @@ import anyTest, { type TestFn } from 'ava';
 import type { RunReport } from '../../cli/commands/chaos/report.js';
 import { ClusterProcesses, RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
 import { deadlineFor, waitFor } from '../harness/deadlines.js';
-import { runTroupe, troupeProgram } from '../harness/troupe-process.js';
+import { runTroupe, troupeEntryPoint } from '../harness/troupe-process.js';
 
 const test = anyTest as TestFn<{ cluster: ClusterProcesses }>;
 const why = whyNoCluster();
@@ -131,7 +131,7 @@ real('Ctrl-C ends all faults of a run, and still tells what was found', async (t
   const { cluster } = t.context;
   const plan = planIn(cluster, 'long.yaml', 'for: 5m\nsteps: [{ do: "delay heads --rate 1 --for 5m" }]');
   const args = ['chaos', 'run', '--plan', plan, '--bus', cluster.nats.url];
-  const child = spawn(process.execPath, [troupeProgram, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, [troupeEntryPoint, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
   const ended = new Promise((resolve) => child.once('close', resolve));

@@ -3,9 +3,9 @@ import test from 'ava';
 import { Resolver } from 'node:dns/promises';
 import { OwnServer } from '../../node-agent/dns/own-server.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
-const why = process.getuid?.() === 0 ? await whyNot({ runtime: 'docker' }) : 'only root adds addresses';
+const why = process.getuid?.() === 0 ? await findSkipReason({ runtime: 'docker' }) : 'only root adds addresses';
 const check = why ? test.skip : test;
 const address = '169.254.21.11';
 

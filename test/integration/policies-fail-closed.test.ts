@@ -13,9 +13,10 @@ import { aPod } from '../harness/a-workload.js';
 import { ClusterProcesses, type RoleProcess } from '../harness/cluster-processes.js';
 import { TEST_IMAGE as image } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
+import { findSkipReason } from '../harness/on-cluster.js';
 
-const why = process.getuid?.() === 0 ? await whyNot({ runtime: 'docker' }) : 'only root enforces network policies';
+const why =
+  process.getuid?.() === 0 ? await findSkipReason({ runtime: 'docker' }) : 'only root enforces network policies';
 const check = why ? test.serial.skip : test.serial;
 const skipped = why ? ` (skipped: ${why})` : '';
 

@@ -10,7 +10,7 @@ import { deadlineFor } from '../harness/deadlines.js';
 import { type CutOptions, type CutReport, cutPower } from '../harness/power-cut/cut-power.js';
 import { writeImage } from '../harness/power-cut/image-checker.js';
 import { keyLosses } from '../harness/power-cut/key-losses.js';
-import { type LifeSpec, record, type Recording } from '../harness/power-cut/recording.js';
+import { type ProcessSpec, record, type Recording } from '../harness/power-cut/recording.js';
 import { findStrace } from '../harness/power-cut/strace.js';
 import { sized } from '../harness/test-size.js';
 
@@ -45,13 +45,13 @@ async function isWhole(t: ExecutionContext, recording: Recording, cuts: Cuts): P
   return report;
 }
 
-const FIRST_LIVES: readonly LifeSpec[] = [
+const FIRST_LIVES: readonly ProcessSpec[] = [
   { commits: 400, end: 'close' },
   { commits: 40, end: 'close' },
   { commits: 250, end: 'kill' },
   { commits: 200, end: 'close' },
 ];
-const STARTS: readonly LifeSpec[] = [
+const STARTS: readonly ProcessSpec[] = [
   { commits: 100, end: 'close' },
   { commits: 8, end: 'close' },
   { commits: 8, end: 'kill' },
@@ -59,7 +59,7 @@ const STARTS: readonly LifeSpec[] = [
   { commits: 8, end: 'close' },
   { commits: 8, end: 'close' },
 ];
-const LATER_LIVES: readonly LifeSpec[] = [
+const LATER_LIVES: readonly ProcessSpec[] = [
   { commits: 60, end: 'kill' },
   { commits: 150, end: 'close' },
 ];
@@ -90,7 +90,7 @@ for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
 }
 
 check('a store that does not wait for its flush is found to lose acknowledged commits', async (t) => {
-  const lives: readonly LifeSpec[] = [{ commits: 100, end: 'close' }];
+  const lives: readonly ProcessSpec[] = [{ commits: 100, end: 'close' }];
   const recording = await record({ strace, seed: 1, nowMs: NOW_MS, root: newFolder(t), lives, noFlushWait: true });
   const { problems } = await cut(t, recording, { seed: 1, imagesMax: 40 });
   t.true(

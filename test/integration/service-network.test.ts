@@ -5,7 +5,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { runExecutable } from '../../node-agent/network/executables.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
-import { askApiFromPod } from '../harness/request-api-from-pod.js';
+import { requestApiFromPod } from '../harness/request-api-from-pod.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
@@ -100,7 +100,7 @@ check('pods reach the API at its Service, though it listens for this machine alo
   await k.ok('wait --for=condition=Ready pod/client --timeout=60s');
   const seen = await k.run(['exec', 'client', '--', 'nc', '-w', '5', 'kubernetes.default', '443']);
   t.deepEqual([seen.code, seen.stderr], [0, '']);
-  const answer = await askApiFromPod(k, 'client', '/api/v1/namespaces/default/secrets');
+  const answer = await requestApiFromPod(k, 'client', '/api/v1/namespaces/default/secrets');
   t.is(answer, '403', 'with a certificate for this address, and by roles');
 });
 
@@ -110,7 +110,7 @@ check('the endpoint of default/kubernetes is ready, and pods reach the API there
   const { endpoints, ports } = await k.in('default').get('endpointslice kubernetes');
   t.deepEqual(endpoints[0].conditions, { ready: true });
   const address = `${endpoints[0].addresses[0]}:${ports[0].port}`;
-  t.is(await askApiFromPod(k, 'client', '/.well-known/openid-configuration', address), '200');
+  t.is(await requestApiFromPod(k, 'client', '/.well-known/openid-configuration', address), '200');
 });
 
 check('rules that others have cleared are there again with the next change', async (t, { k, troupe }) => {

@@ -3,16 +3,16 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { aPod } from '../harness/a-workload.js';
-import { askApiFromPod } from '../harness/request-api-from-pod.js';
+import { requestApiFromPod } from '../harness/request-api-from-pod.js';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
-import { whyNot } from '../harness/on-cluster.js';
-import { type OwnMachine, onOwnMachine } from '../harness/isolated-machine.js';
+import { findSkipReason } from '../harness/on-cluster.js';
+import { type IsolatedMachine, onIsolatedMachine } from '../harness/isolated-machine.js';
 import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 import { runTroupe } from '../harness/troupe-process.js';
 
-const why = whyNoKernel() ?? whyNoCluster() ?? (await whyNot({ runtime: 'docker' }));
+const why = whyNoKernel() ?? whyNoCluster() ?? (await findSkipReason({ runtime: 'docker' }));
 
 const server = { image: TEST_IMAGE, command: ['sh', '-c', 'exec nc -ll -p 8080 -e hostname'] };
 
@@ -23,7 +23,7 @@ const aService = (spec: object = {}) => ({
   spec: { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8_080 }], ...spec },
 });
 
-const addNetwork = (machine: OwnMachine) => machine.ip('address add 10.96.0.77/24 dev outside');
+const addNetwork = (machine: IsolatedMachine) => machine.ip('address add 10.96.0.77/24 dev outside');
 
 /** `start`: the first three bytes of the range. */
 async function assertServed(t: ExecutionContext, k: KubectlSession, start: string): Promise<void> {
@@ -36,25 +36,28 @@ async function assertServed(t: ExecutionContext, k: KubectlSession, start: strin
   t.is((await k.get('service kube-dns -n kube-system')).spec.clusterIP, `${start}.10`);
 }
 
-onOwnMachine('a new cluster takes a range that no network of its machine has, and keeps it', async (t, machine) => {
-  await addNetwork(machine);
-  const troupe = await machine.start();
-  t.regex(troupe.output, /Using Service CIDR 10\.112\.0\.0\/12, .*\(10\.96\.0\.0\/24 at outside\)/);
-  await machine.ip('address del 10.96.0.77/24 dev outside');
-  await troupe.restartGateway();
-  await assertServed(t, troupe.kubectl, '10.112.0');
-  t.deepEqual((await troupe.kubectl.get('servicecidr kubernetes')).spec.cidrs, ['10.112.0.0/12']);
-  const other = await machine.start();
-  await troupe.stop();
-  await runTroupe(['down', '--purge', '--data', troupe.dataFolder], machine.owner);
-  t.deepEqual((await machine.ip('route show dev lo')).match(/^\S+/gm), ['10.96.0.0/12'], "the other cluster's stays");
-  await other.stop();
-  const again = ['up', '--data', other.dataFolder, '--api', '127.0.0.1:0', '--service-cidr', '172.28.0.0/16'];
-  const refused = { message: /cannot be changed: this cluster already uses 10\.96\.0\.0\/12/ };
-  await t.throwsAsync(runTroupe(again, machine.owner), refused);
-});
+onIsolatedMachine(
+  'a new cluster takes a range that no network of its machine has, and keeps it',
+  async (t, machine) => {
+    await addNetwork(machine);
+    const troupe = await machine.start();
+    t.regex(troupe.output, /Using Service CIDR 10\.112\.0\.0\/12, .*\(10\.96\.0\.0\/24 at outside\)/);
+    await machine.ip('address del 10.96.0.77/24 dev outside');
+    await troupe.restartGateway();
+    await assertServed(t, troupe.kubectl, '10.112.0');
+    t.deepEqual((await troupe.kubectl.get('servicecidr kubernetes')).spec.cidrs, ['10.112.0.0/12']);
+    const other = await machine.start();
+    await troupe.stop();
+    await runTroupe(['down', '--purge', '--data', troupe.dataFolder], machine.owner);
+    t.deepEqual((await machine.ip('route show dev lo')).match(/^\S+/gm), ['10.96.0.0/12'], "the other cluster's stays");
+    await other.stop();
+    const again = ['up', '--data', other.dataFolder, '--api', '127.0.0.1:0', '--service-cidr', '172.28.0.0/16'];
+    const refused = { message: /cannot be changed: this cluster already uses 10\.96\.0\.0\/12/ };
+    await t.throwsAsync(runTroupe(again, machine.owner), refused);
+  },
+);
 
-onOwnMachine(
+onIsolatedMachine(
   'an older cluster lists its node ports, and leaves a network with its addresses alone',
   async (t, machine) => {
     const older = await machine.start({ runtime: 'simulated' });
@@ -83,6 +86,6 @@ const title = 'gateways and nodes learn the range that the first host has chosen
   const cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1, hostFlags });
   t.teardown(() => cluster.stop());
   await assertServed(t, cluster.kubectl, '198.19.0');
-  const answer = await askApiFromPod(cluster.kubectl, 'web', '/api/v1/namespaces/default/secrets', '198.19.0.1');
+  const answer = await requestApiFromPod(cluster.kubectl, 'web', '/api/v1/namespaces/default/secrets', '198.19.0.1');
   t.is(answer, '403', 'with a certificate for this address');
 });

@@ -5,7 +5,7 @@ import type { Frontend } from '../../networking/services/frontends.js';
 import { generatedPolicies } from '../harness/service-model/generated-policies.js';
 import { generatedCluster, OUTSIDER, POD } from '../harness/service-model/generated-services.js';
 import { KernelNode, NOBODY, whyNoKernel } from '../harness/service-model/kernel-node.js';
-import { productFronts } from '../harness/service-model/product-frontends.js';
+import { productFrontends } from '../harness/service-model/product-frontends.js';
 import { type Guarded, guardedQuestions } from '../harness/service-model/guarded-model.js';
 import { expected, type Expected, questionsOf } from '../harness/service-model/slow-model.js';
 import { withIpv6 } from '../harness/service-model/with-ipv6.js';
@@ -35,7 +35,7 @@ withKernel(title(`connections go where Kubernetes leads them, in ${CLUSTERS} gen
   for (let seed = 1; seed <= CLUSTERS; seed++) {
     const cluster = generatedCluster(new SeededRandom(seed));
     const inFamily = seed % 3 === 0 && !isIpvs ? withIpv6 : <Told>(told: Told) => told;
-    await node.load(inFamily(productFronts(cluster)));
+    await node.load(inFamily(productFrontends(cluster)));
     const questions = questionsOf(cluster, { inside: POD, outside: OUTSIDER });
     await Promise.all(
       questions.map(async (question) => {
@@ -62,7 +62,7 @@ withKernel(title(`policies let pass what Kubernetes lets pass, in ${CLUSTERS} ge
   for (let seed = 1; seed <= CLUSTERS; seed++) {
     const [cluster, policies] = [generatedCluster(new SeededRandom(seed)), generatedPolicies(seed)];
     const inFamily = seed % 3 === 0 && !isIpvs ? withIpv6 : <Told>(told: Told) => told;
-    await node.load(inFamily(productFronts(cluster)));
+    await node.load(inFamily(productFrontends(cluster)));
     await node.guard({ ...policies, pods: inFamily(policies.pods), policies: inFamily(policies.policies) });
     await Promise.all(
       guardedQuestions(cluster, policies).map(async ({ question, wanted, isOfService }) => {

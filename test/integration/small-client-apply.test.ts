@@ -1,7 +1,7 @@
 /** `npm run k -- apply` beside the real kubectl: on the same files, and on each other's objects. */
 import type { ExecutionContext } from 'ava';
 import { aConfigMap, aDeployment } from '../harness/a-workload.js';
-import { onCluster, type Place } from '../harness/on-cluster.js';
+import { onCluster, type ClusterTestContext } from '../harness/on-cluster.js';
 import { runSmallClient } from '../harness/small-client.js';
 
 const check = await onCluster({ nodes: 2 });
@@ -10,7 +10,10 @@ type Apply = (file: string | object) => Promise<string>;
 
 const asText = (file: string | object): string => (typeof file === 'string' ? file : JSON.stringify(file));
 
-function appliersOf(t: ExecutionContext, { k, troupe, namespace }: Place): Record<'small' | 'kubectl', Apply> {
+function appliersOf(
+  t: ExecutionContext,
+  { k, troupe, namespace }: ClusterTestContext,
+): Record<'small' | 'kubectl', Apply> {
   return {
     small: async (file) => {
       const said = await runSmallClient(troupe.kubeconfig, `apply -n ${namespace} -f -`, asText(file));

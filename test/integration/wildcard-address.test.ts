@@ -1,7 +1,7 @@
 /** A server that listens on all addresses never publishes the wildcard as an address to dial. */
-import { onOwnMachine } from '../harness/isolated-machine.js';
+import { onIsolatedMachine } from '../harness/isolated-machine.js';
 
-onOwnMachine('an API on all addresses publishes only addresses that can be dialled', async (t, machine) => {
+onIsolatedMachine('an API on all addresses publishes only addresses that can be dialled', async (t, machine) => {
   for (const [api, local] of [
     ['0.0.0.0:6443', '127.0.0.1:6443'],
     [':6444', '127.0.0.1:6444'],

@@ -1,6 +1,6 @@
 /** A process that writes ConfigMaps through the API without a pause, and reads what others have told it of. Each request has a connection of its own, as those of kubectl. */
 import { type RawOptions, rawApi } from '../harness/raw-api.js';
-import type { Asked, Told } from './lifecycle-clients.js';
+import type { RequestRecord, ClientUpdate } from './lifecycle-clients.js';
 
 const [me = '', kubeconfig = '', everyMs = ''] = process.argv.slice(2);
 const PATH = '/api/v1/namespaces/default/configmaps';
@@ -10,10 +10,10 @@ const WAITING_MAX = 200;
 const api = rawApi(kubeconfig);
 /** It may begin anew in a machine that was off. */
 const life = Date.now().toString(36);
-let told: Told = { step: 0 };
+let told: ClientUpdate = { step: 0 };
 let count = 0;
 let waiting = 0;
-process.on('message', (news: Told) => {
+process.on('message', (news: ClientUpdate) => {
   told = news;
 });
 process.on('disconnect', () => process.exit());
@@ -34,7 +34,11 @@ async function read(): Promise<void> {
 }
 
 /** A request that waits keeps no other from being tried. */
-async function asked(kind: Asked['kind'], name: string, what: () => readonly [string, string, string?]): Promise<void> {
+async function asked(
+  kind: RequestRecord['kind'],
+  name: string,
+  what: () => readonly [string, string, string?],
+): Promise<void> {
   if (waiting >= WAITING_MAX) return;
   waiting++;
   const [method, path, body] = what();
@@ -45,5 +49,5 @@ async function asked(kind: Asked['kind'], name: string, what: () => readonly [st
     (error: Error & { code?: string }) => error.code ?? error.message,
   );
   waiting--;
-  process.send?.({ kind, by: me, step, name, answer, fromMs, toMs: nowMs() } satisfies Asked);
+  process.send?.({ kind, by: me, step, name, answer, fromMs, toMs: nowMs() } satisfies RequestRecord);
 }

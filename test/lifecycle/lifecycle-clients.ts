@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterClient } from '../../client/cluster-client.js';
 
 /** What a client has asked, and the answer: a status, with the message of a server that could not do it, or the word for a connection that failed. */
-export interface Asked {
+export interface RequestRecord {
   readonly kind: 'write' | 'read';
   readonly by: string;
   readonly step: number;
@@ -18,12 +18,12 @@ export interface Asked {
 }
 
 /** What clients are told: the step that has begun, and something that was acknowledged to somebody. */
-export interface Told {
+export interface ClientUpdate {
   readonly step: number;
   readonly name?: string;
 }
 
-export interface Place {
+export interface ClientLocation {
   readonly name: string;
   /** The command that leads there, as it is now; undefined while there is no way. */
   readonly way: () => readonly string[] | undefined;
@@ -51,10 +51,10 @@ const PATIENCE_MS = 60_000;
 const SILENCE_MAX_MS = 15_000;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
-export class LifeClients {
+export class LifecycleClients {
   readonly #living = new Map<string, ChildProcess>();
-  #asked: Asked[] = [];
-  #told: Told = { step: 0 };
+  #asked: RequestRecord[] = [];
+  #told: ClientUpdate = { step: 0 };
   /** All that was acknowledged, and has to be there. */
   #expected = new Set<string>();
   #lastMs: number | undefined;
@@ -63,8 +63,8 @@ export class LifeClients {
   /** `outside` is the way to the network that the machines share. */
   constructor(
     private readonly kubeconfig: string,
-    outside: Place['way'],
-    private readonly inside: readonly Place[],
+    outside: ClientLocation['way'],
+    private readonly inside: readonly ClientLocation[],
   ) {
     this.#start({ name: OUTSIDE, way: outside }, OUTSIDE_EVERY_MS);
     this.#revive();
@@ -77,19 +77,19 @@ export class LifeClients {
     setTimeout(() => this.#revive(), 500).unref();
   }
 
-  #start({ name, way }: Place, everyMs: number): void {
+  #start({ name, way }: ClientLocation, everyMs: number): void {
     const words = way();
     if (!words) return;
     const program = path.join(import.meta.dirname, 'client.js');
     const line = [...words, process.execPath, program, name, this.kubeconfig, String(everyMs)];
     const child = spawn(line[0]!, line.slice(1), { stdio: ['ignore', 'inherit', 'ignore', 'ipc'] });
     this.#living.set(name, child);
-    child.on('error', () => {}).on('message', (asked: Asked) => this.#hear(asked));
+    child.on('error', () => {}).on('message', (asked: RequestRecord) => this.#hear(asked));
     child.once('exit', () => this.#living.delete(name));
     child.send(this.#told);
   }
 
-  #hear(asked: Asked): void {
+  #hear(asked: RequestRecord): void {
     this.#asked.push(asked);
     if (asked.kind !== 'write' || asked.answer !== '201') return;
     this.#expected.add(asked.name);
@@ -108,7 +108,7 @@ export class LifeClients {
     this.#tell({ step: this.#told.step });
   }
 
-  #tell(told: Told): void {
+  #tell(told: ClientUpdate): void {
     this.#told = told;
     for (const child of this.#living.values()) if (child.connected) child.send(told, () => {}); // It may just have died.
   }
@@ -155,7 +155,7 @@ export class LifeClients {
     while (this.#living.size > 0) await pause(50);
   }
 
-  #outside(): readonly Asked[] {
+  #outside(): readonly RequestRecord[] {
     return this.#asked.filter(({ kind, by, answer }) => kind === 'write' && by === OUTSIDE && answer === '201');
   }
 

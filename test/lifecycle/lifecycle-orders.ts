@@ -2,14 +2,14 @@
 import type { ClusterClient } from '../../client/cluster-client.js';
 import type { Progress } from '../../server/process/progress.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
-import { LifeClients, type StepVerdict } from './lifecycle-clients.js';
+import { LifecycleClients, type StepVerdict } from './lifecycle-clients.js';
 import { type Cluster, stepsOf } from './lifecycle-steps.js';
 import { wellAgain } from './machine-faults.js';
 
 /** What is promised. */
 const PAUSE_MAX_MS = 5_000;
 
-export interface LifeOrders {
+export interface LifecycleOrders {
   readonly cluster: Cluster;
   readonly client: ClusterClient;
   /** Names the address that the machines share. */
@@ -25,14 +25,14 @@ export interface LifeOrders {
 }
 
 /** Answers whether every promise was kept. */
-export async function liveInOrders(story: LifeOrders): Promise<boolean> {
+export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   const { cluster, client, kubeconfig, progress, orders, seed, only, nodesReady, onLongPause } = story;
   const outside = () => ['nsenter', `--net=/proc/${cluster.lab.network.pid}/ns/net`];
   const inside = cluster.control.map((machine) => ({
     name: machine.plan.name,
     way: () => (machine.pid === undefined ? undefined : ['nsenter', '-a', '-t', machine.pid]),
   }));
-  const clients = new LifeClients(kubeconfig, outside, inside);
+  const clients = new LifecycleClients(kubeconfig, outside, inside);
   const verdicts: StepVerdict[] = [];
   try {
     for (let order = 0; order < orders; order++) {

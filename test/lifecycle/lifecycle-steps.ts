@@ -8,9 +8,9 @@ import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { until } from '../harness/kubectl-session.js';
-import { okIn, tokenIn, typedIn, typedOf } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../harness/machine-commands.js';
 import type { SeededRandom } from '../simulation/world/seeded-random.js';
-import type { LifeClients } from './lifecycle-clients.js';
+import type { LifecycleClients } from './lifecycle-clients.js';
 import { type MachineFault, machineFaults, wellAgain } from './machine-faults.js';
 import { shuffled } from './shuffled.js';
 
@@ -24,9 +24,9 @@ export interface Cluster {
   readonly next: string;
 }
 
-export interface LifeStep {
+export interface LifecycleStep {
   readonly name: string;
-  take(clients: LifeClients): Promise<void>;
+  take(clients: LifecycleClients): Promise<void>;
 }
 
 /** Long enough for all to change hands, and shorter than a node may be silent. */
@@ -37,10 +37,10 @@ const DAY_MS = 86_400_000;
 const BACKUP = 'var/lib/life.backup';
 
 /** The seed decides their order, whom they meet, and for how long. */
-export function stepsOf(cluster: Cluster, random: SeededRandom): readonly LifeStep[] {
+export function stepsOf(cluster: Cluster, random: SeededRandom): readonly LifecycleStep[] {
   const some = () => shuffled(cluster.control, random);
   const faults = shuffled(machineFaults, random);
-  const struck = (who: string, find: () => Promise<LabMachine>, fault: MachineFault): LifeStep => {
+  const struck = (who: string, find: () => Promise<LabMachine>, fault: MachineFault): LifecycleStep => {
     const ms = FAULT_MIN_MS + random.next() * (FAULT_MAX_MS - FAULT_MIN_MS);
     const name = `${who} ${fault.name} for ${(ms / 1_000).toFixed(1)} s`;
     return { name, take: async () => fault.strike(cluster.lab, await find(), ms) };
@@ -61,22 +61,22 @@ export function stepsOf(cluster: Cluster, random: SeededRandom): readonly LifeSt
 
 const namesOf = (machines: readonly LabMachine[]): string => machines.map(({ plan }) => plan.name).join(', ');
 
-function upgradeAndBack({ agent, next }: Cluster, order: readonly LabMachine[]): LifeStep {
+function upgradeAndBack({ agent, next }: Cluster, order: readonly LabMachine[]): LifecycleStep {
   const machines = [...order, agent];
   return {
     name: `upgrade of ${namesOf(machines)}, and back`,
     async take() {
       for (const machine of machines) {
-        const { code, stderr } = await typedOf(next, machine, 'upgrade');
+        const { code, stderr } = await runVersionOn(next, machine, 'upgrade');
         assert.equal(code, 0, stderr);
       }
-      for (const machine of machines.toReversed()) await okIn(machine, 'upgrade', 'back');
+      for (const machine of machines.toReversed()) await mustRunOn(machine, 'upgrade', 'back');
     },
   };
 }
 
 /** Clocks can't be set ahead for NATS and etcd, so the machine's certificate is made older while the machine is off. */
-function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): LifeStep {
+function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): LifecycleStep {
   return {
     name: `${machine.plan.name} starts with a certificate of ${days} days ago`,
     async take() {
@@ -95,7 +95,7 @@ function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): L
       lab.switchOn();
       // It looks at what all servers show, and fails where one ends within 30 days.
       await until(
-        () => typedIn(machine, 'certs'),
+        () => runOn(machine, 'certs'),
         ({ code }) => code === 0,
         BACK_WITHIN_MS,
       );
@@ -104,32 +104,32 @@ function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): L
 }
 
 /** The machine that runs pods alone has to come back by itself. */
-function restored({ runtime }: Cluster, machines: readonly LabMachine[]): LifeStep {
+function restored({ runtime }: Cluster, machines: readonly LabMachine[]): LifecycleStep {
   const [first, ...others] = machines as [LabMachine, ...LabMachine[]];
   return {
     name: `backup, reset of all three, restore on ${first.plan.name}`,
     async take(clients) {
       const saved = clients.acknowledged();
-      await okIn(first, 'backup', `/${BACKUP}`);
-      for (const machine of machines) await okIn(machine, 'reset', '--yes');
-      await okIn(first, 'restore', `/${BACKUP}`, ...runtime);
+      await mustRunOn(first, 'backup', `/${BACKUP}`);
+      for (const machine of machines) await mustRunOn(machine, 'reset', '--yes');
+      await mustRunOn(first, 'restore', `/${BACKUP}`, ...runtime);
       rmSync(first.fileIn(BACKUP));
       // Clients know only the shared address, which nobody has before the third machine.
       clients.expectOnly(saved);
-      const token = tokenIn(await okIn(first, 'machines', 'token', '--control', '--uses', '2'));
-      for (const machine of others) await okIn(machine, 'join', token, ...runtime);
+      const token = parseJoinToken(await mustRunOn(first, 'machines', 'token', '--control', '--uses', '2'));
+      for (const machine of others) await mustRunOn(machine, 'join', token, ...runtime);
     },
   };
 }
 
-function replaced({ runtime }: Cluster, machines: readonly LabMachine[]): LifeStep {
+function replaced({ runtime }: Cluster, machines: readonly LabMachine[]): LifecycleStep {
   const [lost, other] = machines as [LabMachine, LabMachine];
   return {
     name: `${lost.plan.name} replaced by an empty one`,
     async take() {
-      const token = tokenIn(await okIn(other, 'machines', 'replace', lost.plan.name));
-      await okIn(lost, 'reset', '--yes');
-      await okIn(lost, 'join', token, ...runtime);
+      const token = parseJoinToken(await mustRunOn(other, 'machines', 'replace', lost.plan.name));
+      await mustRunOn(lost, 'reset', '--yes');
+      await mustRunOn(lost, 'join', token, ...runtime);
     },
   };
 }

@@ -15,8 +15,8 @@ import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { until } from '../harness/kubectl-session.js';
-import { okIn, tokenIn } from '../harness/machine-commands.js';
-import { liveInOrders } from './lifecycle-orders.js';
+import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
+import { runStepOrders } from './lifecycle-orders.js';
 import { tracesOn } from './machine-traces.js';
 import { Writer } from './writer.js';
 
@@ -65,7 +65,7 @@ async function live(lab: BareLab): Promise<boolean> {
   const before = new Map(lab.machines.map((machine) => [machine, tracesOn(machine)]));
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
   const runtime = simulated ? ['--runtime', 'simulated'] : [];
-  const printed = await progress.step('init on m1', () => okIn(m1, 'init', ...addresses, ...runtime));
+  const printed = await progress.step('init on m1', () => mustRunOn(m1, 'init', ...addresses, ...runtime));
   const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) });
   const writer = new Writer(client);
   const results: boolean[] = [];
@@ -78,21 +78,25 @@ async function live(lab: BareLab): Promise<boolean> {
     results.push(lost.length === 0);
   };
 
-  const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
-  await step('join on m2', () => okIn(m2, 'join', token, ...runtime), 2);
-  await step('join on m3', () => okIn(m3, 'join', token, ...runtime), 3);
-  await step('join on m4, by the line that init printed', () => okIn(m4, 'join', tokenIn(printed), ...runtime), 4);
+  const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
+  await step('join on m2', () => mustRunOn(m2, 'join', token, ...runtime), 2);
+  await step('join on m3', () => mustRunOn(m3, 'join', token, ...runtime), 3);
+  await step(
+    'join on m4, by the line that init printed',
+    () => mustRunOn(m4, 'join', parseJoinToken(printed), ...runtime),
+    4,
+  );
   await writer.end();
   const kubeconfig = path.join(lab.folder, 'shared.kubeconfig');
   cpSync(await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig')), kubeconfig);
   const cluster = { lab, control: [m1, m2, m3], agent: m4, runtime, next: anotherVersion() };
   const story = { cluster, client, kubeconfig, progress, orders, seed, only: new RegExp(only) };
   results.push(
-    await liveInOrders({ ...story, nodesReady: () => allReady(client, 4), onLongPause: () => keepLogs(lab) }),
+    await runStepOrders({ ...story, nodesReady: () => allReady(client, 4), onLongPause: () => keepLogs(lab) }),
   );
   client.close();
   for (const machine of [m4, m2, m3, m1]) {
-    await progress.step(`reset on ${machine.plan.name}`, () => okIn(machine, 'reset', '--yes'));
+    await progress.step(`reset on ${machine.plan.name}`, () => mustRunOn(machine, 'reset', '--yes'));
     // Shared addresses end by themselves, a moment after their keeper.
     await until(
       async () => tracesOn(machine),

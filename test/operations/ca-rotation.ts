@@ -1,18 +1,18 @@
 /** On a control machine the steps of `troupe certs rotate-ca` need no flags, and its kubeconfig works after each of them. */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
-import { okIn, typedIn } from '../harness/machine-commands.js';
-import { simulated, type Story, write } from './scenario.js';
+import { mustRunOn, runOn } from '../harness/machine-commands.js';
+import { simulated, type Scenario, write } from './scenario.js';
 
-export const authority: Story = async ({ machines }, progress) => {
+export const caRotation: Scenario = async ({ machines }, progress) => {
   const m1 = machines[0]!;
-  await okIn(m1, 'init', ...simulated);
+  await mustRunOn(m1, 'init', ...simulated);
   copyFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), m1.fileIn('var/lib/first.kubeconfig'));
   for (const step of ['begin', 'switch', 'finish']) {
-    assert.match(await okIn(m1, 'certs', 'rotate-ca'), new RegExp(`rotate-ca ${step}\``));
-    await progress.step(step, () => okIn(m1, 'certs', 'rotate-ca', step));
+    assert.match(await mustRunOn(m1, 'certs', 'rotate-ca'), new RegExp(`rotate-ca ${step}\``));
+    await progress.step(step, () => mustRunOn(m1, 'certs', 'rotate-ca', step));
     await write(m1, `after-${step}`);
   }
-  await okIn(m1, 'certs');
-  assert.equal((await typedIn(m1, 'k', '--kubeconfig', '/var/lib/first.kubeconfig', 'get', 'nodes')).code, 1);
+  await mustRunOn(m1, 'certs');
+  assert.equal((await runOn(m1, 'k', '--kubeconfig', '/var/lib/first.kubeconfig', 'get', 'nodes')).code, 1);
 };

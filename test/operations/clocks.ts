@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn } from '../harness/machine-commands.js';
-import { ask, create, cutPower, sees, simulated, type Story } from './scenario.js';
+import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
+import { runClient, create, cutPower, sees, simulated, type Scenario } from './scenario.js';
 
 interface Line {
   readonly what: string;
@@ -39,10 +39,10 @@ export async function clocksSetAhead(): Promise<Readonly<Record<string, string>>
   };
 }
 
-export const clocks: Story = async (lab, progress) => {
+export const clocks: Scenario = async (lab, progress) => {
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];
-  const token = tokenIn(await okIn(m1, 'init', ...simulated));
-  await okIn(m2, 'join', token, ...simulated);
+  const token = parseJoinToken(await mustRunOn(m1, 'init', ...simulated));
+  await mustRunOn(m2, 'join', token, ...simulated);
   await sees(m1, ['m1 control', 'm2 pods']);
   for (const days of [335, 395, 4_015]) {
     for (const machine of [m1, m2]) cutPower(machine);
@@ -50,7 +50,7 @@ export const clocks: Story = async (lab, progress) => {
     lab.switchOn();
     await progress.step(`${days} days later`, () => sees(m1, ['m1 control', 'm2 pods']));
     await runsPod(m1, 'm2-1', `after-${days}`);
-    const lines: readonly Line[] = JSON.parse(await okIn(m1, 'certs', '-o', 'json'));
+    const lines: readonly Line[] = JSON.parse(await mustRunOn(m1, 'certs', '-o', 'json'));
     for (const { what, ends = '', daysLeft = 0, problem } of lines) {
       progress.say(`  ${what}: ${ends.slice(0, 10)}, ${daysLeft} days`);
       assert.equal(problem, undefined);
@@ -67,5 +67,5 @@ export const clocks: Story = async (lab, progress) => {
 export async function runsPod(control: LabMachine, nodeName: string, name: string): Promise<void> {
   const spec = { nodeName, containers: [{ name: 'pause', image: 'troupe/pause:1' }] };
   await create(control, { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
-  await ask(control, 'wait', '--for=condition=Ready', `pod/${name}`, '--timeout=90s');
+  await runClient(control, 'wait', '--for=condition=Ready', `pod/${name}`, '--timeout=90s');
 }

@@ -1,19 +1,19 @@
 /** A worker that joined before the second and third control-plane node starts without the first one. */
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
-import { okIn, tokenIn } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
 import { runsPod } from './clocks.js';
 import { eventually, reboot } from './reboot.js';
-import { cutPower, simulated, type Story, write } from './scenario.js';
+import { cutPower, simulated, type Scenario, write } from './scenario.js';
 
-export const earlyWorker: Story = async (lab, progress) => {
+export const earlyWorker: Scenario = async (lab, progress) => {
   const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
-  await okIn(m4, 'join', tokenIn(await okIn(m1, 'init', ...addresses, ...simulated)), ...simulated);
-  const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
-  for (const machine of [m2, m3]) await okIn(machine, 'join', token, ...simulated);
+  await mustRunOn(m4, 'join', parseJoinToken(await mustRunOn(m1, 'init', ...addresses, ...simulated)), ...simulated);
+  const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
+  for (const machine of [m2, m3]) await mustRunOn(machine, 'join', token, ...simulated);
   // Each of these waits until the node has a full copy of the store.
-  for (const name of ['m2', 'm3']) await eventually(() => okIn(m2, 'machines', 'uncordon', name));
+  for (const name of ['m2', 'm3']) await eventually(() => mustRunOn(m2, 'machines', 'uncordon', name));
   cutPower(m1);
   await reboot([m4]);
   let attempt = 0;

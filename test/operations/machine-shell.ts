@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { typedIn } from '../harness/machine-commands.js';
+import { runOn } from '../harness/machine-commands.js';
 
 const eventuallyMs = 120_000;
 
@@ -12,7 +12,7 @@ export const shell = (machine: LabMachine, script: string): string =>
   execFileSync('nsenter', ['-a', '-t', machine.pid!, 'sh', '-ec', script], { encoding: 'utf8' });
 
 export async function assertRefused(machine: LabMachine, reason: RegExp, ...words: readonly string[]): Promise<void> {
-  const { code, stderr } = await typedIn(machine, ...words);
+  const { code, stderr } = await runOn(machine, ...words);
   assert.match(stderr, reason);
   assert.equal(code, 1, stderr);
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
-import { authority } from './ca-rotation.js';
+import { caRotation } from './ca-rotation.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
 import { dataDirectory } from './data-directory.js';
@@ -20,12 +20,12 @@ import { releasedBackup } from './released-backup.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
-import type { Story } from './scenario.js';
+import type { Scenario } from './scenario.js';
 import { upgrades } from './upgrades.js';
 import { wrongClock } from './wrong-clock.js';
 
-const stories: Readonly<Record<string, Story>> = {
-  authority,
+const stories: Readonly<Record<string, Scenario>> = {
+  authority: caRotation,
   backups,
   clocks,
   'data-directory': dataDirectory,

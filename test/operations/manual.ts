@@ -8,12 +8,12 @@ import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { installCommand, type PromptedCommand, promptedCommandsOf } from '../harness/manual.js';
 import { shell } from './machine-shell.js';
-import { ask, sees, type Story, write } from './scenario.js';
+import { runClient, sees, type Scenario, write } from './scenario.js';
 
 const manualSubnet = '10.0.0.';
 const labSubnet = machineAddress(1).slice(0, -1);
 
-export const manual: Story = async (lab, progress) => {
+export const manual: Scenario = async (lab, progress) => {
   const m1 = lab.machines[0]!;
   const terminals = new Terminals(lab);
   const follow = (page: string, heading: string) =>
@@ -35,7 +35,7 @@ export const manual: Story = async (lab, progress) => {
   await progress.step('back up, reset and restore', () =>
     terminals.run([backUp!, { machine: 'm1', command: 'troupe reset --yes' }, restore!]),
   );
-  assert.match(await ask(m1, 'get', 'configmaps'), /^kept /m);
+  assert.match(await runClient(m1, 'get', 'configmaps'), /^kept /m);
   await sees(m1, ['m1 control', 'm2 pods', 'm3 pods']);
   await uninstall();
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
-import { sees, simulated, type Story } from './scenario.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
+import { sees, simulated, type Scenario } from './scenario.js';
 
 const old = 'var/lib/old';
 const secret = {
@@ -14,12 +14,12 @@ const secret = {
 };
 const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
 
-export const movingIn: Story = async (lab, progress) => {
+export const movingIn: Scenario = async (lab, progress) => {
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];
   const data = ['--data', `/${old}`];
-  const asAdmin = (...words: string[]) => okIn(m1, 'k', '--kubeconfig', `/${old}/admin.kubeconfig`, ...words);
+  const asAdmin = (...words: string[]) => mustRunOn(m1, 'k', '--kubeconfig', `/${old}/admin.kubeconfig`, ...words);
   const robot = async () => JSON.parse(await asAdmin('get', 'secret', 'robot', '-o', 'json'));
-  await okIn(m1, 'up', '--detach', '--api', '127.0.0.1:7443', ...data, ...simulated);
+  await mustRunOn(m1, 'up', '--detach', '--api', '127.0.0.1:7443', ...data, ...simulated);
   writeFileSync(m1.fileIn('var/lib/robot.yaml'), [account, secret].map((one) => JSON.stringify(one)).join('\n---\n'));
   await asAdmin('create', '-f', '/var/lib/robot.yaml');
   let before = await robot();
@@ -30,14 +30,11 @@ export const movingIn: Story = async (lab, progress) => {
   writeFileSync(m1.fileIn('var/lib/robot.kubeconfig'), robots);
 
   const init = ['init', '--from', `/${old}`, ...simulated];
-  assert.match(
-    (await typedIn(m1, ...init)).stderr,
-    /^troupe: the cluster in \S+ is running: stop it with `.*down.*`\n$/,
-  );
+  assert.match((await runOn(m1, ...init)).stderr, /^troupe: the cluster in \S+ is running: stop it with `.*down.*`\n$/);
   assert.equal(existsSync(m1.fileIn('etc/troupe')), false);
-  await okIn(m1, 'down', ...data);
-  const printed = await progress.step('init --from', () => okIn(m1, ...init));
-  await okIn(m2, 'join', tokenIn(printed), ...simulated);
+  await mustRunOn(m1, 'down', ...data);
+  const printed = await progress.step('init --from', () => mustRunOn(m1, ...init));
+  await mustRunOn(m2, 'join', parseJoinToken(printed), ...simulated);
   await sees(m1, ['m1 control', 'm2 pods']);
 
   const after = await robot();
@@ -45,6 +42,6 @@ export const movingIn: Story = async (lab, progress) => {
   assert.ok(BigInt(after.metadata.resourceVersion) > BigInt(before.metadata.resourceVersion));
   assert.equal(await asAdmin('get', 'nodes', '-o', 'name'), 'node/m1-1\nnode/m2-1\n');
   // A refusal that names the account shows that its token is believed, and that roles still count.
-  const { stderr } = await typedIn(m1, 'k', '--kubeconfig', '/var/lib/robot.kubeconfig', 'get', 'secrets');
+  const { stderr } = await runOn(m1, 'k', '--kubeconfig', '/var/lib/robot.kubeconfig', 'get', 'secrets');
   assert.match(stderr, /"system:serviceaccount:default:robot" cannot list/);
 };

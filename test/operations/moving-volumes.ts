@@ -5,8 +5,8 @@ import Docker from 'dockerode';
 import { ensureTestImage } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { noUpstream } from '../harness/troupe-process.js';
-import { okIn } from '../harness/machine-commands.js';
-import { ask, type Story } from './scenario.js';
+import { mustRunOn } from '../harness/machine-commands.js';
+import { runClient, type Scenario } from './scenario.js';
 
 const [old, moved] = ['var/lib/old', 'var/lib/troupe-machine/node'];
 const startMs = 120_000;
@@ -31,7 +31,7 @@ spec:
       volumeMounts: [{ name: diary, mountPath: /diary }]
 `;
 
-export const movingVolumes: Story = async ({ machines }, progress) => {
+export const movingVolumes: Scenario = async ({ machines }, progress) => {
   const m1 = machines[0]!;
   const volumesIn = (folder: string) => readdirSync(m1.fileIn(`${folder}/claimed-volumes`));
   const startsIn = async (folder: string): Promise<readonly string[]> => {
@@ -46,16 +46,16 @@ export const movingVolumes: Story = async ({ machines }, progress) => {
   const docker = new Docker(m1.docker);
   await until(() => docker.ping().catch(() => undefined), Boolean, startMs);
   writeFileSync(m1.fileIn('var/lib/writer.yaml'), manifests(await ensureTestImage(docker)));
-  await okIn(m1, 'up', '--detach', '--data', `/${old}`, '--runtime', 'docker', ...noUpstream);
-  await okIn(m1, 'k', '--data', `/${old}`, 'create', '-f', '/var/lib/writer.yaml');
+  await mustRunOn(m1, 'up', '--detach', '--data', `/${old}`, '--runtime', 'docker', ...noUpstream);
+  await mustRunOn(m1, 'k', '--data', `/${old}`, 'create', '-f', '/var/lib/writer.yaml');
   const [uid] = await until(
     () => startsIn(old),
     (starts) => starts.length === 1,
     startMs,
   );
-  await okIn(m1, 'down', '--keep-pods', '--data', `/${old}`);
+  await mustRunOn(m1, 'down', '--keep-pods', '--data', `/${old}`);
 
-  await progress.step('init --from', () => okIn(m1, 'init', '--from', `/${old}`));
+  await progress.step('init --from', () => mustRunOn(m1, 'init', '--from', `/${old}`));
   assert.deepEqual(
     await until(
       () => startsIn(moved),
@@ -65,11 +65,11 @@ export const movingVolumes: Story = async ({ machines }, progress) => {
     [uid, uid],
   );
   assert.deepEqual(await startsIn(old), [uid]);
-  await ask(m1, 'delete', '-f', '/var/lib/writer.yaml');
+  await runClient(m1, 'delete', '-f', '/var/lib/writer.yaml');
   await until(
     async () => volumesIn(moved),
     (names) => names.length === 0,
     startMs,
   );
-  await okIn(m1, 'reset', '--yes');
+  await mustRunOn(m1, 'reset', '--yes');
 };

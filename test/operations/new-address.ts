@@ -5,10 +5,18 @@ import { readFileSync } from 'node:fs';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import { machineAddress, routerAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { runsPod } from './clocks.js';
 import { eventually } from './reboot.js';
-import { ask, cutPower, sees, simulated, type Story, threeControlMachines, write } from './scenario.js';
+import {
+  runClient,
+  cutPower,
+  sees,
+  simulated,
+  type Scenario,
+  createThreeControlPlaneNodes,
+  write,
+} from './scenario.js';
 
 const ipIn = ({ pid }: LabMachine, words: string) =>
   execFileSync('nsenter', ['-n', '-t', pid!, 'busybox', 'ip', ...words.split(' ')]);
@@ -24,41 +32,41 @@ function renumber(machine: LabMachine, number: number): string {
 
 const logOf = (machine: LabMachine): string => readFileSync(machine.fileIn('var/lib/troupe-machine/run.log'), 'utf8');
 
-export const newAddress: Story = async (lab, progress) => {
+export const newAddress: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
-  await okIn(m2, 'join', tokenIn(await okIn(m1, 'init', ...simulated)), ...simulated);
+  await mustRunOn(m2, 'join', parseJoinToken(await mustRunOn(m1, 'init', ...simulated)), ...simulated);
   await write(m1, 'before');
   const address = renumber(m1, 11);
-  await progress.step('backup without the address', () => okIn(m1, 'backup', '/var/lib/cluster.backup'));
+  await progress.step('backup without the address', () => mustRunOn(m1, 'backup', '/var/lib/cluster.backup'));
   const cause = /no longer has its IP address 10.250.0.1: .*change-address 10.250.0.11/;
-  assert.match((await typedIn(m1, 'machines')).stderr, cause);
+  assert.match((await runOn(m1, 'machines')).stderr, cause);
   await eventually(() => assert.match(logOf(m1), cause));
-  assert.match((await typedIn(m1, 'change-address', machineAddress(12))).stderr, /is not an address of this machine/);
-  assert.match((await typedIn(m1, 'change-address', '--api-address', machineAddress(2))).stderr, /is in use/);
+  assert.match((await runOn(m1, 'change-address', machineAddress(12))).stderr, /is not an address of this machine/);
+  assert.match((await runOn(m1, 'change-address', '--api-address', machineAddress(2))).stderr, /is in use/);
   const follow = ['change-address', address, '--node', 'm1'];
-  assert.match((await typedIn(m2, ...follow)).stderr, /has not moved yet/);
+  assert.match((await runOn(m2, ...follow)).stderr, /has not moved yet/);
 
-  const printed = await progress.step('change-address', () => okIn(m1, 'change-address'));
+  const printed = await progress.step('change-address', () => mustRunOn(m1, 'change-address'));
   assert.ok(printed.includes(follow.join(' ')), printed);
-  assert.match(await ask(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
-  assert.equal(await okIn(m1, 'change-address'), printed, 'it can be repeated');
-  await okIn(m2, ...follow);
+  assert.match(await runClient(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
+  assert.equal(await mustRunOn(m1, 'change-address'), printed, 'it can be repeated');
+  await mustRunOn(m2, ...follow);
   await runsPod(m1, 'm2-1', 'after-move');
-  await okIn(m1, 'certs');
+  await mustRunOn(m1, 'certs');
 
   renumber(m2, 12);
   await eventually(() => assert.match(logOf(m2), /address is now 10.250.0.12[^]*ready after/));
   await progress.step('the worker has a new address', () => runsPod(m1, 'm2-1', 'after-worker-move'));
 
   // While the old address still works, a second control-plane node and the worker follow by themselves.
-  await okIn(m3, 'join', tokenIn(await okIn(m1, 'machines', 'token', '--control')), ...simulated);
+  await mustRunOn(m3, 'join', parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control')), ...simulated);
   ipIn(m1, `address add ${machineAddress(21)}/32 dev eth0`);
-  await progress.step('a planned move', () => okIn(m1, 'change-address', machineAddress(21)));
+  await progress.step('a planned move', () => mustRunOn(m1, 'change-address', machineAddress(21)));
   renumber(m1, 21);
   await eventually(() => assert.match(logOf(m3), /MASTER 10.250.0.21:[^]*(Finished with success|Partial Resync)/));
-  await eventually(() => ask(m3, 'get', 'nodes'));
+  await eventually(() => runClient(m3, 'get', 'nodes'));
   await runsPod(m3, 'm2-1', 'after-planned-move');
-  await okIn(m1, 'machines', 'remove', 'm3');
+  await mustRunOn(m1, 'machines', 'remove', 'm3');
   const stored = () => new FleetDirectory(m2.fileIn('etc/troupe/fleet.json')).read().controlMachines;
   await eventually(() =>
     assert.equal(
@@ -70,23 +78,23 @@ export const newAddress: Story = async (lab, progress) => {
   );
 };
 
-export const newAddressOfThree: Story = async (lab, progress) => {
+export const newAddressOfThree: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
-  await threeControlMachines(lab, progress);
+  await createThreeControlPlaneNodes(lab, progress);
   await write(m1, 'before');
   renumber(m1, 11);
-  await progress.step('change-address', () => okIn(m1, 'change-address'));
+  await progress.step('change-address', () => mustRunOn(m1, 'change-address'));
   await sees(m2, ['m1 control', 'm2 control', 'm3 control']);
   // Waits until the node has a full copy of the store.
-  await eventually(() => okIn(m2, 'machines', 'uncordon', 'm1'));
+  await eventually(() => mustRunOn(m2, 'machines', 'uncordon', 'm1'));
   cutPower(m2);
   let attempt = 0;
   await progress.step('m1 and m3 have a quorum', () => eventually(() => write(m1, `after-${attempt++}`)));
 
   cutPower(m3);
   const address = renumber(m1, 21);
-  assert.match((await typedIn(m1, 'change-address')).stderr, /no other control-plane node answers.*store recover/);
-  await progress.step('store recover', () => okIn(m1, 'store', 'recover', '--yes', '--address', address));
+  assert.match((await runOn(m1, 'change-address')).stderr, /no other control-plane node answers.*store recover/);
+  await progress.step('store recover', () => mustRunOn(m1, 'store', 'recover', '--yes', '--address', address));
   await sees(m1, ['m1 control']);
-  assert.match(await ask(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
+  assert.match(await runClient(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
 };

@@ -2,34 +2,41 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
-import { ask, cutPower, saysIn, sees, simulated, type Story, threeControlMachines, write } from './scenario.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
+import {
+  runClient,
+  cutPower,
+  waitForLog,
+  sees,
+  simulated,
+  type Scenario,
+  createThreeControlPlaneNodes,
+  write,
+} from './scenario.js';
 
-export const recovery: Story = async (lab, progress) => {
+export const recovery: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
-  await threeControlMachines(lab, progress);
+  await createThreeControlPlaneNodes(lab, progress);
   await write(m1, 'before');
   assert.match(
-    (await typedIn(m3, 'store', 'recover', '--yes')).stderr,
+    (await runOn(m3, 'store', 'recover', '--yes')).stderr,
     /m\d is responding, and two of three .* form a quorum/,
   );
   await pause(2_000);
   for (const machine of [m1, m2]) cutPower(machine);
-  assert.match(
-    (await typedIn(m3, 'store', 'recover')).stderr,
-    /m1 and m2 are not responding.*\n.*no changes were made/s,
-  );
-  await progress.step('store recover', () => okIn(m3, 'store', 'recover', '--yes'));
+  assert.match((await runOn(m3, 'store', 'recover')).stderr, /m1 and m2 are not responding.*\n.*no changes were made/s);
+  await progress.step('store recover', () => mustRunOn(m3, 'store', 'recover', '--yes'));
   await sees(m3, ['m3 control']);
-  assert.match(await ask(m3, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
+  assert.match(await runClient(m3, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
 
   lab.switchOn();
-  for (const machine of [m1, m2]) await saysIn(machine, /m3 reports that this node is no longer part of the cluster/);
-  const token = tokenIn(await okIn(m3, 'machines', 'token', '--control', '--uses', '2'));
+  for (const machine of [m1, m2])
+    await waitForLog(machine, /m3 reports that this node is no longer part of the cluster/);
+  const token = parseJoinToken(await mustRunOn(m3, 'machines', 'token', '--control', '--uses', '2'));
   for (const machine of [m1, m2]) {
-    await okIn(machine, 'reset', '--yes');
-    await okIn(machine, 'join', token, ...simulated);
+    await mustRunOn(machine, 'reset', '--yes');
+    await mustRunOn(machine, 'join', token, ...simulated);
   }
   await sees(m3, ['m3 control', 'm1 control', 'm2 control']);
-  assert.match(await ask(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
+  assert.match(await runClient(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
 };

@@ -1,19 +1,19 @@
 /** `troupe restore` of today starts the cluster that a released version backed up. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { okIn } from '../harness/machine-commands.js';
+import { mustRunOn } from '../harness/machine-commands.js';
 import { backupOf, objectsOf, releasesWithBackup } from '../released/release.js';
-import { ask, simulated, type Story, write } from './scenario.js';
+import { runClient, simulated, type Scenario, write } from './scenario.js';
 
-export const releasedBackup: Story = async ({ machines }, progress) => {
+export const releasedBackup: Scenario = async ({ machines }, progress) => {
   const machine = machines[0]!;
   for (const release of releasesWithBackup) {
     writeFileSync(machine.fileIn('var/lib/cluster.backup'), backupOf(release));
     await progress.step(`restore of ${release}`, () =>
-      okIn(machine, 'restore', '/var/lib/cluster.backup', ...simulated),
+      mustRunOn(machine, 'restore', '/var/lib/cluster.backup', ...simulated),
     );
     for (const kind of ['ConfigMap', 'Secret', 'Deployment', 'Service', 'Gateway', 'HTTPRoute']) {
-      const listed = await ask(machine, 'get', `${kind.toLowerCase()}s`, '-A', '-o', 'json');
+      const listed = await runClient(machine, 'get', `${kind.toLowerCase()}s`, '-A', '-o', 'json');
       const own = objectsOf(release, 'backup').filter(
         (one) => one['kind'] === kind && one['metadata'].namespace === 'shop',
       );
@@ -21,6 +21,6 @@ export const releasedBackup: Story = async ({ machines }, progress) => {
       for (const { metadata } of own) assert.ok(listed.includes(metadata.uid), `${kind} ${metadata.name}`);
     }
     await write(machine, 'after');
-    await okIn(machine, 'reset', '--yes');
+    await mustRunOn(machine, 'reset', '--yes');
   }
 };

@@ -8,10 +8,10 @@ import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.
 import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import type { Progress } from '../../server/process/progress.js';
-import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 
 /** Rejects where something isn't as it was promised. */
-export type Story = (lab: BareLab, progress: Progress) => Promise<void>;
+export type Scenario = (lab: BareLab, progress: Progress) => Promise<void>;
 
 export const simulated = ['--runtime', 'simulated'];
 const readyMs = 90_000;
@@ -20,7 +20,7 @@ const readyMs = 90_000;
 export async function sees(machine: LabMachine, wanted: readonly string[]): Promise<void> {
   let seen: readonly string[] = [];
   for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500)) {
-    const { stdout } = await typedIn(machine, 'machines', '-o', 'json');
+    const { stdout } = await runOn(machine, 'machines', '-o', 'json');
     const rows: readonly { name: string; role: string; node: string }[] = stdout === '' ? [] : JSON.parse(stdout);
     seen = rows.map(({ name, role, node }) => (node === 'Ready' ? `${name} ${role}` : `${name} ${role} ${node}`));
     if (seen.join() === wanted.join()) return;
@@ -29,13 +29,13 @@ export async function sees(machine: LabMachine, wanted: readonly string[]): Prom
 }
 
 /** Three control machines with shared addresses. */
-export async function threeControlMachines({ machines }: BareLab, progress: Progress): Promise<void> {
+export async function createThreeControlPlaneNodes({ machines }: BareLab, progress: Progress): Promise<void> {
   const [m1, m2, m3] = machines as [LabMachine, LabMachine, LabMachine];
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
   await progress.step('init and two joins', async () => {
-    await okIn(m1, 'init', ...addresses, ...simulated);
-    const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
-    for (const machine of [m2, m3]) await okIn(machine, 'join', token, ...simulated);
+    await mustRunOn(m1, 'init', ...addresses, ...simulated);
+    const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
+    for (const machine of [m2, m3]) await mustRunOn(machine, 'join', token, ...simulated);
     await sees(m1, ['m1 control', 'm2 control', 'm3 control']);
   });
 }
@@ -50,15 +50,15 @@ export async function clientOf({ folder, network, machines }: BareLab): Promise<
 }
 
 /** Waits until the machine's programs have said it since it was switched on. */
-export async function saysIn(machine: LabMachine, words: RegExp): Promise<void> {
+export async function waitForLog(machine: LabMachine, words: RegExp): Promise<void> {
   for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500))
     if (words.test(readFileSync(path.join(machine.folder, 'log'), 'utf8'))) return;
   throw new Error(`${machine.plan.name} never said ${words}`);
 }
 
 /** `troupe k` as the administrator, on a control machine. */
-export const ask = (machine: LabMachine, ...words: readonly string[]): Promise<string> =>
-  okIn(machine, 'k', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
+export const runClient = (machine: LabMachine, ...words: readonly string[]): Promise<string> =>
+  mustRunOn(machine, 'k', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
 
 /** A ConfigMap of that name. */
 export const write = (machine: LabMachine, name: string): Promise<void> =>
@@ -66,7 +66,7 @@ export const write = (machine: LabMachine, name: string): Promise<void> =>
 
 export async function create(machine: LabMachine, manifest: object): Promise<void> {
   writeFileSync(machine.fileIn('var/lib/written.json'), JSON.stringify(manifest));
-  await ask(machine, 'create', '-f', '/var/lib/written.json');
+  await runClient(machine, 'create', '-f', '/var/lib/written.json');
 }
 
 export function cutPower(machine: LabMachine): void {

@@ -5,9 +5,9 @@ import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { encryptionConfig } from '../harness/setting-samples.js';
-import { okIn, tokenIn, typedIn, typedOf } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../harness/machine-commands.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';
-import { ask, create, cutPower, sees, simulated, type Story } from './scenario.js';
+import { runClient, create, cutPower, sees, simulated, type Scenario } from './scenario.js';
 
 const data = '/var/lib/troupe-machine';
 
@@ -18,7 +18,7 @@ function put(machine: LabMachine, name: string, text: string): string {
 }
 
 const read = async (machine: LabMachine, ...words: string[]) =>
-  JSON.parse(await ask(machine, 'get', ...words, '-o', 'json'));
+  JSON.parse(await runClient(machine, 'get', ...words, '-o', 'json'));
 
 const agentArgs = (machine: LabMachine): string =>
   shell(
@@ -30,7 +30,7 @@ const agentArgs = (machine: LabMachine): string =>
 async function assertKnows(machine: LabMachine, token: string, user: string): Promise<void> {
   const admin = readFileSync(machine.fileIn(`${data}/gateway/admin.kubeconfig`), 'utf8');
   const text = admin.replace(/client-certificate-data: \S+\s+client-key-data: \S+/, `token: ${token}`);
-  const { stderr } = await typedIn(machine, 'k', '--kubeconfig', put(machine, 'user.yaml', text), 'get', 'secrets');
+  const { stderr } = await runOn(machine, 'k', '--kubeconfig', put(machine, 'user.yaml', text), 'get', 'secrets');
   assert.match(stderr, new RegExp(`"${user}" cannot list`));
 }
 
@@ -41,7 +41,7 @@ async function isStoredInClear(machine: LabMachine, name: string): Promise<boole
   return shell(machine, `grep -rlF '${value}' ${data}/redis || :`) !== '';
 }
 
-export const settings: Story = async (lab, progress) => {
+export const settings: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   const files = [
     ['--encryption-config', put(m1, 'keys.yaml', encryptionConfig('one'))],
@@ -50,7 +50,7 @@ export const settings: Story = async (lab, progress) => {
   const ranges = ['--service-cidr', '10.43.0.0/16', '--cluster-cidr', '10.42.0.0/16', '--api', '0.0.0.0:7443'];
   const others = ['--tls-san', 'api.example.test', '--dns-upstream', '10.250.0.254', '--node-labels', 'rack=one'];
   await assertRefused(m1, /--bus does not apply here: a fleet runs its own NATS/, 'init', '--bus', 'nats://127.0.0.1');
-  const token = tokenIn(await okIn(m1, 'init', ...files.flat(), ...ranges, ...others, ...simulated));
+  const token = parseJoinToken(await mustRunOn(m1, 'init', ...files.flat(), ...ranges, ...others, ...simulated));
   for (const [, file] of files) rmSync(m1.fileIn(file!));
   await assertRefused(
     m2,
@@ -62,7 +62,7 @@ export const settings: Story = async (lab, progress) => {
     ...simulated,
   );
   const own = ['--node-labels', 'disk=ssd', '--node-taints', 'dedicated=db:NoSchedule'];
-  await okIn(m2, 'join', token, ...own, '--service-cidr', '10.43.0.0/16', ...simulated);
+  await mustRunOn(m2, 'join', token, ...own, '--service-cidr', '10.43.0.0/16', ...simulated);
   await sees(m1, ['m1 control', 'm2 pods']);
 
   await progress.step('the settings are in effect', async () => {
@@ -77,7 +77,7 @@ export const settings: Story = async (lab, progress) => {
     assert.match(spec.podCIDR, /^10\.42\./);
     assert.match(agentArgs(m2), /--dns-upstream=10\.250\.0\.254/);
     assert.equal(shell(m2, `grep -rlE 'token-of-ann|aesgcm' /etc/troupe ${data}/node || :`), '');
-    assert.doesNotMatch(await okIn(m1, 'settings', '-o', 'json'), /token-of-ann/);
+    assert.doesNotMatch(await mustRunOn(m1, 'settings', '-o', 'json'), /token-of-ann/);
   });
 
   await progress.step('changes', async () => {
@@ -89,10 +89,20 @@ export const settings: Story = async (lab, progress) => {
       'unset',
       'encryption-config',
     );
-    await okIn(m1, 'settings', 'set', '--token-auth-file', put(m1, 'tokens.csv', 'token-of-bob,bob,2\n'));
+    await mustRunOn(m1, 'settings', 'set', '--token-auth-file', put(m1, 'tokens.csv', 'token-of-bob,bob,2\n'));
     await assertKnows(m1, 'token-of-bob', 'bob');
-    await okIn(m1, 'settings', 'set', '--dns-upstream', '10.250.0.253');
-    await okIn(m1, 'settings', 'set', '--machine', 'm2', '--node-labels', 'gpu=yes', '--node-taints', 'gpu:NoSchedule');
+    await mustRunOn(m1, 'settings', 'set', '--dns-upstream', '10.250.0.253');
+    await mustRunOn(
+      m1,
+      'settings',
+      'set',
+      '--machine',
+      'm2',
+      '--node-labels',
+      'gpu=yes',
+      '--node-taints',
+      'gpu:NoSchedule',
+    );
     await eventually(() => assert.match(agentArgs(m2), /--dns-upstream=10\.250\.0\.253.*gpu=yes/));
     await eventually(async () => {
       const { metadata, spec } = await read(m1, 'node', 'm2-1');
@@ -102,27 +112,27 @@ export const settings: Story = async (lab, progress) => {
   });
 
   await progress.step('upgrade', async () => {
-    const { code, stderr } = await typedOf(anotherVersion(), m1, 'upgrade');
+    const { code, stderr } = await runVersionOn(anotherVersion(), m1, 'upgrade');
     assert.equal(code, 0, stderr);
     await assertKnows(m1, 'token-of-bob', 'bob');
   });
 
   await progress.step('restore', async () => {
-    await okIn(m1, 'backup', '/var/lib/backup');
+    await mustRunOn(m1, 'backup', '/var/lib/backup');
     copyFileSync(m1.fileIn('var/lib/backup'), m3.fileIn('var/lib/backup'));
     cutPower(m1);
-    await okIn(m3, 'restore', '/var/lib/backup', ...simulated);
+    await mustRunOn(m3, 'restore', '/var/lib/backup', ...simulated);
     assert.equal((await read(m3, 'secret', 'first')).data.value, Buffer.from('the value of first').toString('base64'));
     await assertKnows(m3, 'token-of-bob', 'bob');
-    await okIn(m3, 'certs', 'rotate-ca');
+    await mustRunOn(m3, 'certs', 'rotate-ca');
   });
 };
 
 /** Three control-plane nodes turn encryption on while they run, and one of them misses a change. */
-export const settingsOfThree: Story = async (lab, progress) => {
+export const settingsOfThree: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
-  await okIn(
+  await mustRunOn(
     m1,
     'init',
     '--token-auth-file',
@@ -130,8 +140,8 @@ export const settingsOfThree: Story = async (lab, progress) => {
     ...addresses,
     ...simulated,
   );
-  const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
-  for (const machine of [m2, m3]) await okIn(machine, 'join', token, ...simulated);
+  const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
+  for (const machine of [m2, m3]) await mustRunOn(machine, 'join', token, ...simulated);
   await sees(m1, ['m1 control', 'm2 control', 'm3 control']);
   await eventually(() => assertKnows(m3, 'token-of-ann', 'ann'));
 
@@ -144,8 +154,8 @@ export const settingsOfThree: Story = async (lab, progress) => {
   await progress.step('encryption', async () => {
     assert.equal(await isStoredInClear(m2, 'before'), true);
     await assertRefused(m2, /List the new key or provider second/, ...encrypt('one', 'identity'));
-    await okIn(m2, ...encrypt('identity', 'one'));
-    await okIn(m2, ...encrypt('one', 'identity'));
+    await mustRunOn(m2, ...encrypt('identity', 'one'));
+    await mustRunOn(m2, ...encrypt('one', 'identity'));
     await eventually(async () => void (await read(m1, 'secret', 'before')));
     assert.equal(await isStoredInClear(m1, 'after'), false);
   });
@@ -153,7 +163,7 @@ export const settingsOfThree: Story = async (lab, progress) => {
   await progress.step('a change while m3 is off', async () => {
     cutPower(m3);
     await assertRefused(m2, /needs 3 of 3 control-plane nodes: start m3/, ...encrypt('one', 'two', 'identity'));
-    await okIn(m2, 'settings', 'set', '--token-auth-file', put(m2, 'tokens.csv', 'token-of-bob,bob,2\n'));
+    await mustRunOn(m2, 'settings', 'set', '--token-auth-file', put(m2, 'tokens.csv', 'token-of-bob,bob,2\n'));
     await assertKnows(m1, 'token-of-bob', 'bob');
     lab.switchOn();
     await eventually(() => assertKnows(m3, 'token-of-bob', 'bob'));

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { machineAddress, sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { assertRefused, shell } from './machine-shell.js';
-import { simulated, type Story } from './scenario.js';
+import { simulated, type Scenario } from './scenario.js';
 
-export const sharedAddresses: Story = async (lab) => {
+export const sharedAddresses: Scenario = async (lab) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   const init = (store: string, api: string) => ['init', '--store-address', store, '--api-address', api, ...simulated];
   const inUse = /--api-address 10\.250\.0\.2 is in use/;
@@ -15,19 +15,19 @@ export const sharedAddresses: Story = async (lab) => {
   await assertRefused(m1, /--store-address 10\.250\.1\.5 is outside/, ...init('10.250.1.5', sharedApiAddress));
   assert.equal(existsSync(m1.fileIn('etc/troupe')), false);
 
-  await okIn(m1, 'init', ...simulated);
-  const token = await typedIn(m1, 'machines', 'token', '--control');
+  await mustRunOn(m1, 'init', ...simulated);
+  const token = await runOn(m1, 'machines', 'token', '--control');
   assert.match(token.stderr, /Warning: the cluster is not highly available/);
-  const join = await typedIn(m2, 'join', tokenIn(token.stdout), '--dry-run', ...simulated);
+  const join = await runOn(m2, 'join', parseJoinToken(token.stdout), '--dry-run', ...simulated);
   assert.match(join.stderr, /Warning: the cluster is not highly available.*--store-address/);
 
   // The warning's remedy works, and an address that was taken since is noticed when a control-plane node joins.
-  await okIn(m1, 'backup', '/var/lib/backup');
-  await okIn(m1, 'reset', '--yes');
+  await mustRunOn(m1, 'backup', '/var/lib/backup');
+  await mustRunOn(m1, 'reset', '--yes');
   const restore = ['restore', '/var/lib/backup', '--store-address', sharedStoreAddress, ...simulated];
   await assertRefused(m1, inUse, ...restore, '--api-address', machineAddress(2));
-  await okIn(m1, ...restore, '--api-address', sharedApiAddress);
-  const control = tokenIn(await okIn(m1, 'machines', 'token', '--control'));
+  await mustRunOn(m1, ...restore, '--api-address', sharedApiAddress);
+  const control = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control'));
   shell(m3, `busybox ip address add ${sharedApiAddress}/24 dev eth0`);
   await assertRefused(m2, /the cluster's --api-address 10\.250\.0\.101 is in use/, 'join', control, ...simulated);
 };

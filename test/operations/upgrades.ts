@@ -1,13 +1,13 @@
 /** Three control machines go over to another version and one of them back, while somebody writes. */
 import assert from 'node:assert/strict';
 import { anotherVersion } from '../harness/another-version.js';
-import { okIn, typedOf } from '../harness/machine-commands.js';
+import { mustRunOn, runVersionOn } from '../harness/machine-commands.js';
 import { Writer } from '../lifecycle/writer.js';
-import { clientOf, sees, type Story, threeControlMachines } from './scenario.js';
+import { clientOf, sees, type Scenario, createThreeControlPlaneNodes } from './scenario.js';
 
-export const upgrades: Story = async (lab, progress) => {
+export const upgrades: Scenario = async (lab, progress) => {
   const next = anotherVersion();
-  await threeControlMachines(lab, progress);
+  await createThreeControlPlaneNodes(lab, progress);
   const client = await clientOf(lab);
   const writer = new Writer(client);
   const look = async (title: string) => {
@@ -20,13 +20,13 @@ export const upgrades: Story = async (lab, progress) => {
   const umask = process.umask(0o077);
   for (const machine of lab.machines.slice(0, 3)) {
     const { name } = machine.plan;
-    const { code, stderr } = await progress.step(`upgrade on ${name}`, () => typedOf(next, machine, 'upgrade'));
+    const { code, stderr } = await progress.step(`upgrade on ${name}`, () => runVersionOn(next, machine, 'upgrade'));
     assert.equal(code, 0, stderr);
-    assert.match((await typedOf(next, machine, 'upgrade')).stderr, /already runs \S+/);
+    assert.match((await runVersionOn(next, machine, 'upgrade')).stderr, /already runs \S+/);
     await look(`${name} upgraded`);
   }
   process.umask(umask);
-  await progress.step('m2 goes back', () => okIn(lab.machines[1]!, 'upgrade', 'back'));
+  await progress.step('m2 goes back', () => mustRunOn(lab.machines[1]!, 'upgrade', 'back'));
   await look('m2 went back');
   await writer.end();
   client.close();

@@ -2,28 +2,28 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { okIn, tokenIn, typedIn } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { runsPod, setAhead } from './clocks.js';
 import { eventually, reboot } from './reboot.js';
-import { ask, sees, simulated, type Story, write } from './scenario.js';
+import { runClient, sees, simulated, type Scenario, write } from './scenario.js';
 
-export const wrongClock: Story = async (lab, progress) => {
+export const wrongClock: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   const works = async (pod: string) => {
     // This succeeds only after the restart that follows a renewal.
-    await eventually(() => okIn(m1, 'certs'));
+    await eventually(() => mustRunOn(m1, 'certs'));
     await sees(m1, ['m1 control', 'm2 pods']);
     await runsPod(m1, 'm2-1', pod);
-    await okIn(m1, 'backup', '/var/lib/cluster.backup');
+    await mustRunOn(m1, 'backup', '/var/lib/cluster.backup');
   };
   setAhead(3 / 24);
-  await okIn(m2, 'join', tokenIn(await okIn(m1, 'init', ...simulated)), ...simulated);
+  await mustRunOn(m2, 'join', parseJoinToken(await mustRunOn(m1, 'init', ...simulated)), ...simulated);
   await write(m1, 'first');
   const copied = readFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'));
   await reboot([m1, m2], () => setAhead(0));
   await progress.step('init was three hours ahead', () => works('after-init'));
   writeFileSync(m1.fileIn('var/lib/copied.kubeconfig'), copied);
-  const { code, stdout } = await typedIn(m1, 'certs', '--kubeconfig', '/var/lib/copied.kubeconfig');
+  const { code, stdout } = await runOn(m1, 'certs', '--kubeconfig', '/var/lib/copied.kubeconfig');
   assert.match(stdout, /client kubernetes-admin .* not yet valid/);
   assert.equal(code, 1);
 
@@ -38,7 +38,7 @@ export const wrongClock: Story = async (lab, progress) => {
   await progress.step('the clock was eight years behind and is set without a reboot', () => works('after-behind'));
 
   // The first node seems to have joined in the future, and must keep the Redis primary all the same.
-  await okIn(m3, 'join', tokenIn(await okIn(m1, 'machines', 'token', '--control')), ...simulated);
+  await mustRunOn(m3, 'join', parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control')), ...simulated);
   await sees(m1, ['m1 control', 'm3 control', 'm2 pods']);
-  assert.match(await ask(m3, 'get', 'configmaps', '-o', 'name'), /configmap\/first/);
+  assert.match(await runClient(m3, 'get', 'configmaps', '-o', 'name'), /configmap\/first/);
 };

@@ -2,14 +2,14 @@
 import type { StoredObject } from './release.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: whatever was answered
-export type Ask = (method: string, target: string) => Promise<{ readonly status: number; readonly body: any }>;
+export type SendRequest = (method: string, target: string) => Promise<{ readonly status: number; readonly body: any }>;
 
 interface ResourceList {
   readonly resources: readonly { readonly name: string; readonly kind: string; readonly verbs: readonly string[] }[];
 }
 
 /** By `apiVersion kind namespace/name`. Rejects where a list is refused. */
-export async function allObjects(ask: Ask): Promise<Map<string, StoredObject>> {
+export async function allObjects(ask: SendRequest): Promise<Map<string, StoredObject>> {
   const get = async (target: string) => {
     const { status, body } = await ask('GET', target);
     if (status !== 200) throw new Error(`GET ${target}: ${status} ${body?.message}`);

@@ -16,7 +16,7 @@ import {
   npmScripts,
   type Promises,
 } from './promises.js';
-import { folderOf, releases } from './release.js';
+import { directoryOf, releases } from './release.js';
 
 /** Writes the lists of the code that runs into this release's folder: for the commit that is to be released. */
 const recorded = process.env['TROUPE_RECORD_RELEASE'];
@@ -28,9 +28,10 @@ if (why) test.skip(`${title} (skipped: ${why})`, () => {});
 else
   test(title, async (t) => {
     const today = await promisesOfToday(t);
-    if (recorded) writeFileSync(path.join(folderOf(recorded), 'promises.json'), `${JSON.stringify(today, null, 1)}\n`);
+    if (recorded)
+      writeFileSync(path.join(directoryOf(recorded), 'promises.json'), `${JSON.stringify(today, null, 1)}\n`);
     for (const release of releases) {
-      const file = path.join(folderOf(release), 'promises.json');
+      const file = path.join(directoryOf(release), 'promises.json');
       t.true(existsSync(file), `${release} has its promises`);
       const promised = JSON.parse(readFileSync(file, 'utf8')) as Promises;
       for (const [what, lines] of Object.entries(promised) as [keyof Promises, string[]][]) {

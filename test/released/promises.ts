@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { sourceFiles, root } from '../harness/source-rules.js';
-import { troupeProgram } from '../harness/troupe-process.js';
-import type { Ask } from './all-objects.js';
+import { troupeEntryPoint } from '../harness/troupe-process.js';
+import type { SendRequest } from './all-objects.js';
 import type { StoredObject } from './release.js';
 
 export interface Promises {
@@ -45,7 +45,7 @@ function valuesIn(byDefault: string): string[] {
 
 /** Each command with its arguments, and each of its options: `up --data <dir> (default: "./.troupe")`. */
 export function commandLines(command: readonly string[] = []): string[] {
-  const help = execFileSync(process.execPath, [troupeProgram, ...command, '--help'], { encoding: 'utf8' });
+  const help = execFileSync(process.execPath, [troupeEntryPoint, ...command, '--help'], { encoding: 'utf8' });
   const section = (title: string) =>
     Array.from(help.matchAll(new RegExp(`^${title}:\\n((?: .*\\n)+)`, 'gm')), ([, lines]) => lines).join('');
   // A description that is too long goes on further to the right.
@@ -85,7 +85,7 @@ export function environmentVariables(): string[] {
 }
 
 /** Discovery as a client sees it: `apps/v1 deployments create`, `apps/v1 deployments (short name) deploy`. */
-export async function apiLines(ask: Ask): Promise<string[]> {
+export async function apiLines(ask: SendRequest): Promise<string[]> {
   const { groups } = (await ask('GET', '/apis')).body;
   const versions = groups.flatMap((group: StoredObject) => group['versions']);
   const roots = ['/api/v1', ...versions.map(({ groupVersion }: StoredObject) => `/apis/${groupVersion}`)];

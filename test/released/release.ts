@@ -16,7 +16,7 @@ export const releases: readonly string[] = readdirSync(folder, { withFileTypes: 
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
-export const folderOf = (release: string): string => path.join(folder, release);
+export const directoryOf = (release: string): string => path.join(folder, release);
 
 const backupFile = (release: string): string => path.join(folder, release, 'cluster.backup.gz');
 

@@ -3,14 +3,14 @@ import { fullMutations } from './full/full-mutations.js';
 import { feedMutations } from './hosts/feed-mutations.js';
 import { hostMutations } from './hosts/host-mutations.js';
 import { jobMutations } from './job-mutations.js';
-import { keeperMutations } from './failover/failover-mutations.js';
-import type { LifeKind } from './simulation-kinds.js';
+import { failoverMutations } from './failover/failover-mutations.js';
+import type { SimulationKind } from './simulation-kinds.js';
 import { mutations, type Mutation } from './mutations.js';
 import { quotaMutations } from './quota-mutations.js';
 import { scalerMutations } from './scaler-mutations.js';
 
 export interface JudgedMutation extends Mutation {
-  readonly by: LifeKind;
+  readonly by: SimulationKind;
 }
 
 export const allMutations: readonly JudgedMutation[] = [
@@ -19,6 +19,6 @@ export const allMutations: readonly JudgedMutation[] = [
     by: 'clusters' as const,
   })),
   ...[...hostMutations, ...feedMutations].map((mutation) => ({ ...mutation, by: 'hosts' as const })),
-  ...keeperMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
+  ...failoverMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
   ...fullMutations.map((mutation) => ({ ...mutation, by: 'full' as const })),
 ];

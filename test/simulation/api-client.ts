@@ -3,7 +3,7 @@ import type { ApiRequest, ResponseSink } from '../../gateway/api-request.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Cluster } from './cluster.js';
-import type { Life } from './world/sim-process.js';
+import type { SimProcess } from './world/sim-process.js';
 import { responseObject } from './response-object.js';
 
 /** refused: nobody was there, so nothing happened. unknown: it may have happened. */
@@ -20,7 +20,7 @@ export interface WatchHandlers {
 const ADMIN = { name: 'kubernetes-admin', groups: ['system:masters', 'system:authenticated'] };
 
 export class ApiClient {
-  readonly #life: Life;
+  readonly #life: SimProcess;
 
   constructor(
     private readonly cluster: Cluster,

@@ -5,10 +5,10 @@ import { StatusError } from '../../schemas/errors.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { Auditor } from './auditor.js';
 import { type FaultKind, Faults } from './faults.js';
-import { PlaceAudit } from './pod-identity-audit.js';
+import { PodIdentityAudit } from './pod-identity-audit.js';
 import { type CrashPoint, SimControlPlane } from './sim-control-plane.js';
 import { SimMachine } from './sim-machine.js';
-import type { Life } from './world/sim-process.js';
+import type { SimProcess } from './world/sim-process.js';
 import type { SeededRandom } from './world/seeded-random.js';
 import { SimBus } from './world/sim-bus.js';
 import type { World } from './world/world.js';
@@ -30,11 +30,11 @@ const kindOf: Record<ArmedCrash['point'], FaultKind> = {
 export class Cluster {
   readonly auditor: Auditor;
   readonly faults: Faults;
-  readonly places: PlaceAudit;
+  readonly places: PodIdentityAudit;
   readonly machines = new Map<string, SimMachine>();
   readonly #bus: SimBus;
   readonly #store: MemoryStore;
-  readonly #operator: Life;
+  readonly #operator: SimProcess;
   readonly #random: SeededRandom;
   readonly #network = new SimulatedNetwork();
   #current: SimControlPlane | undefined;
@@ -46,7 +46,7 @@ export class Cluster {
   constructor(readonly world: World) {
     this.auditor = new Auditor(world);
     this.faults = new Faults(world);
-    this.places = new PlaceAudit(world, (key) => this.auditor.history.current('pods').get(key)?.object as Pod);
+    this.places = new PodIdentityAudit(world, (key) => this.auditor.history.current('pods').get(key)?.object as Pod);
     this.#bus = new SimBus(this.faults);
     this.#operator = world.life('operator');
     this.#random = world.random('operator');

@@ -2,10 +2,10 @@ import test from 'ava';
 import { sized } from '../harness/test-size.js';
 import { clusterFaultsExpected, clusterFaultTimesMin, clusterPromise } from './cluster-coverage.js';
 import { failureText } from './simulation-kinds.js';
-import { livesOf } from './simulation-suite.js';
-import { runLife } from './run-cluster-simulation.js';
+import { declareSimulationTests } from './simulation-suite.js';
+import { runClusterSimulation } from './run-cluster-simulation.js';
 
-livesOf(test, {
+declareSimulationTests(test, {
   kind: 'clusters',
   first: 1,
   count: sized({ short: 40, long: 300 }),
@@ -16,7 +16,7 @@ livesOf(test, {
 
 test.serial('the lives in which a bug was found that no unit test repeats are well now', async (t) => {
   for (const seed of [1271, 1275, 1379, 1481]) {
-    const report = await runLife(seed);
+    const report = await runClusterSimulation(seed);
     if (report.failure) return t.fail(failureText('clusters', report, 25));
   }
   t.pass();

@@ -60,7 +60,7 @@ export class DiskRuntime extends SimulatedRuntime {
   }
 }
 
-export class DiskFolders extends SimulatedVolumes {
+export class DiskVolumes extends SimulatedVolumes {
   constructor(private readonly disk: SimDisk) {
     super();
   }

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { livesOf } from './simulation-suite.js';
+import { declareSimulationTests } from './simulation-suite.js';
 
-livesOf(test, {
+declareSimulationTests(test, {
   kind: 'keepers',
   first: 1,
   count: 150,

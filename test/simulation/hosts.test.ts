@@ -1,9 +1,9 @@
 import test from 'ava';
 import { sized } from '../harness/test-size.js';
 import { hostFaultsExpected, hostFaultTimesMin, hostPromise } from './hosts/host-coverage.js';
-import { livesOf } from './simulation-suite.js';
+import { declareSimulationTests } from './simulation-suite.js';
 
-livesOf(test, {
+declareSimulationTests(test, {
   kind: 'hosts',
   first: 1,
   count: sized({ short: 75, long: 700 }),

@@ -1,6 +1,6 @@
 /** Each end of a Job's pod is counted exactly once, and no more pods run for it than are wanted: judged at each commit. */
 import { controllerOf, type Job, type KubeObject, type Pod } from '../../schemas/meta/object.js';
-import { hasEnded, indexesIn, type JobRun, Parallelism, runOf } from './job-runs.js';
+import { hasTerminated, indexesIn, type JobRun, Parallelism, runOf } from './job-runs.js';
 
 type Outcome = 'succeeded' | 'failed';
 type Broken = (invariant: string, detail: string) => void;
@@ -125,7 +125,7 @@ class JobBooks {
     if (isOver(this.job)) return this.broken('a Job that has ended runs no more', where);
     const others = [...this.runs.values()];
     const isWaitedFor = this.job.spec.podReplacementPolicy === 'Failed';
-    const busy = others.filter((one) => !hasEnded(one) && (isWaitedFor || !one.isDeleted));
+    const busy = others.filter((one) => !hasTerminated(one) && (isWaitedFor || !one.isDeleted));
     const most = this.parallelism.most(atMs);
     if (busy.length >= most)
       return this.broken('a Job runs no more pods than wanted', `${where} beside ${busy.length} of ${most}`);
@@ -165,6 +165,6 @@ export class JobAudit {
     if (!before && books.isWanted) books.judgeNew(run, atMs);
     books.runs.set(run.uid, run);
     if (before?.isTracked && !run.isTracked) books.letGo(run);
-    if (before && !hasEnded(before) && hasEnded(run)) books.ended(run, atMs);
+    if (before && !hasTerminated(before) && hasTerminated(run)) books.ended(run, atMs);
   }
 }

@@ -23,7 +23,8 @@ export interface JobRun {
   readonly freeSinceMs: number | undefined;
 }
 
-export const hasEnded = ({ isGone, phase }: JobRun): boolean => isGone || phase === 'Succeeded' || phase === 'Failed';
+export const hasTerminated = ({ isGone, phase }: JobRun): boolean =>
+  isGone || phase === 'Succeeded' || phase === 'Failed';
 
 export function indexOf({ metadata }: Pod): number {
   return Number(metadata.annotations?.[INDEX] ?? -1);

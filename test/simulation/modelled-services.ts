@@ -32,7 +32,7 @@ export class ModelledRules implements ServiceRules {
 }
 
 /** None of its programs listens. */
-export const noPrograms = (address: string): MachinePortsDependencies => ({
+export const noListeners = (address: string): MachinePortsDependencies => ({
   addresses: [address],
   listening: async () => new Set(),
   onTaken() {},

@@ -10,7 +10,7 @@ interface Running {
   readonly machine: string;
 }
 
-export class PlaceAudit {
+export class PodIdentityAudit {
   readonly #running = new Map<string, Running>();
   readonly #forced = new Set<string>();
 

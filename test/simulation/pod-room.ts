@@ -31,9 +31,9 @@ export function isFinishedPod({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
-export const isLiving = (pod: Pod): boolean => !pod.metadata.deletionTimestamp && !isFinishedPod(pod);
+export const isActivePod = (pod: Pod): boolean => !pod.metadata.deletionTimestamp && !isFinishedPod(pod);
 
 export const isAvailable = (pod: Pod | undefined): boolean =>
   pod !== undefined &&
-  isLiving(pod) &&
+  isActivePod(pod) &&
   (pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false);

@@ -1,6 +1,6 @@
 /** Judges quotas by what is stored, counted by other means than the product's: no write may bring it above what they allow, and in the end they must say what is there. */
 import type { KubeObject, Pod, Service } from '../../schemas/meta/object.js';
-import { cpuMillisOf, isLiving, roomOf } from './pod-room.js';
+import { cpuMillisOf, isActivePod, roomOf } from './pod-room.js';
 
 export const QUOTA_NAMESPACE = 'shared';
 const QUOTAS = 'resourcequotas';
@@ -15,7 +15,7 @@ const hardOf = (quota: KubeObject): Amounts | undefined => quota['status']?.hard
 
 /** How much an object takes of a resource. Pods that are about to end may be counted or not: a host's clock decides. */
 function takenBy(type: string, object: KubeObject, resource: string): number {
-  if (resource === 'pods') return type === 'pods' && isLiving(object as Pod) ? 1 : 0;
+  if (resource === 'pods') return type === 'pods' && isActivePod(object as Pod) ? 1 : 0;
   if (resource === 'requests.cpu') return takenBy(type, object, 'pods') && roomOf(object as Pod).cpuMillis;
   if (resource === 'services.nodeports') {
     const { spec } = object as Service;

@@ -1,7 +1,7 @@
 /** Judges how Deployments size their ReplicaSets, and how these size themselves, by what a controller could see when it looked. */
 import type { Deployment, KubeObject, Pod, ReplicaSet } from '../../schemas/meta/object.js';
 import type { Judge } from './controller-judge.js';
-import { isAvailable, isLiving } from './pod-room.js';
+import { isAvailable, isActivePod } from './pod-room.js';
 
 const sizeOf = ({ spec }: ReplicaSet): number => spec?.replicas ?? 1;
 /** Pods that aren't available go first, so these are left. */
@@ -59,7 +59,7 @@ export class ReplicaJudge implements Judge {
   #created = 0;
 
   constructor(owner: ReplicaSet, pods: readonly Pod[]) {
-    this.#living = new Set(pods.filter(isLiving));
+    this.#living = new Set(pods.filter(isActivePod));
     this.#size = sizeOf(owner);
   }
 

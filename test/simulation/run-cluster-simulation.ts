@@ -9,7 +9,7 @@ import { World } from './world/world.js';
 import { WatchRecorder, type Watched } from './watch-recorder.js';
 import { Workload } from './workload.js';
 
-export interface LifeReport {
+export interface ClusterSimulationReport {
   readonly seed: number;
   readonly commits: number;
   readonly faults: ReadonlyMap<FaultKind, number>;
@@ -50,7 +50,7 @@ const WATCHED: readonly Watched[] = [
   { type: 'nodes', path: '/api/v1/nodes' },
 ];
 
-export async function runLife(seed: number): Promise<LifeReport> {
+export async function runClusterSimulation(seed: number): Promise<ClusterSimulationReport> {
   const world = new World(seed);
   const onUnhandled = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
   process.on('unhandledRejection', onUnhandled);
@@ -81,7 +81,7 @@ class LifeRun {
     this.#client = new ApiClient(this.#cluster, 'story');
   }
 
-  async run(): Promise<LifeReport> {
+  async run(): Promise<ClusterSimulationReport> {
     const { world } = this;
     this.#story().then(
       () => {
@@ -264,7 +264,7 @@ class LifeRun {
     }
   }
 
-  #report(): LifeReport {
+  #report(): ClusterSimulationReport {
     const { seed, steps, elapsedMs, failure, trace } = this.world;
     const { faults, auditor } = this.#cluster;
     for (const watch of this.#watches) watch.stop();

@@ -1,8 +1,8 @@
 /** A process that lives the seeds that it is told, until nobody tells it any more. */
-import { failureText, type LifeKind, lifeKinds } from './simulation-kinds.js';
+import { failureText, type SimulationKind, simulationKinds } from './simulation-kinds.js';
 
 export interface WorkerOrder {
-  readonly kind: LifeKind;
+  readonly kind: SimulationKind;
   readonly first: number;
   readonly count: number;
   /** Whether the first failure ends the order. */
@@ -25,7 +25,7 @@ async function live({ kind, first, count, stops }: WorkerOrder): Promise<WorkerA
   const failures: string[] = [];
   let lives = 0;
   for (let seed = first; seed < first + count && !(stops && failures.length > 0); seed++) {
-    const report = await lifeKinds[kind](seed);
+    const report = await simulationKinds[kind](seed);
     lives++;
     if (report.failure) failures.push(failureText(kind, report, LINES));
   }

@@ -1,11 +1,11 @@
 /** Many seeds over several processes: each is handed the next few seeds when it has lived those before. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { LifeKind } from './simulation-kinds.js';
+import type { SimulationKind } from './simulation-kinds.js';
 import type { WorkerAnswer, WorkerOrder } from './seed-worker.js';
 
 export interface SeedRange {
-  readonly kind: LifeKind;
+  readonly kind: SimulationKind;
   readonly first: number;
   readonly count: number;
 }
@@ -19,7 +19,7 @@ const seedsAtOnce = 20;
 const sayEveryMs = 30_000;
 
 /** Lives all seeds of the range; with `stops` none after the first that fails. `say` is given failures at once and a line of progress now and then. */
-export async function liveAll(
+export async function runSeeds(
   { kind, first, count }: SeedRange,
   jobs: number,
   stops: boolean,

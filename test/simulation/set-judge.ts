@@ -1,7 +1,7 @@
 /** Judges what DaemonSets and StatefulSets do to their pods, by what a controller could see when it looked. */
 import type { KubeObject, Node, Pod } from '../../schemas/meta/object.js';
 import type { Judge } from './controller-judge.js';
-import { isAvailable, isLiving } from './pod-room.js';
+import { isAvailable, isActivePod } from './pod-room.js';
 
 function nodeOf({ spec }: Pod): string | undefined {
   const terms = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
@@ -29,7 +29,7 @@ export class DaemonJudge implements Judge {
   create(draft: Pod): string | undefined {
     const { maxSurge } = this.owner['spec'].updateStrategy.rollingUpdate;
     if (!this.#on(nodeOf(draft)).some(isAvailable)) return undefined;
-    const pairs = this.#wanted.filter((node) => this.#on(node).filter(isLiving).length > 1).length;
+    const pairs = this.#wanted.filter((node) => this.#on(node).filter(isActivePod).length > 1).length;
     return pairs + ++this.#beside > maxSurge
       ? `${nodeOf(draft)} has an available pod, and surge is ${maxSurge}`
       : undefined;

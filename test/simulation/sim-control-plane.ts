@@ -8,10 +8,10 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { CommitEntry, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { createContainer } from '../../server/wiring/wiring.js';
-import { authority } from '../harness/certificate-request.js';
+import { inertCa } from '../harness/certificate-request.js';
 import { frontProxy } from '../harness/remote-servers.js';
 import { judged } from './controller-judge.js';
-import type { Life } from './world/sim-process.js';
+import type { SimProcess } from './world/sim-process.js';
 import type { SimBus } from './world/sim-bus.js';
 
 const CA = 'simulated';
@@ -19,8 +19,8 @@ const CA = 'simulated';
 /** Where a process may die on its way through a commit or its start. */
 export type CrashPoint = 'before commit' | 'in commit' | 'before answer' | 'in start';
 
-export interface ControlPlaneParts {
-  readonly life: Life;
+export interface ControlPlaneDependencies {
+  readonly life: SimProcess;
   readonly bus: SimBus;
   readonly store: SnapshotStore;
   /** Asked at each point; true: die here. */
@@ -32,11 +32,11 @@ export interface ControlPlaneParts {
 }
 
 export class SimControlPlane {
-  readonly life: Life;
+  readonly life: SimProcess;
   gateway: GatewayCore | undefined;
   controlPlane: ControlPlane | undefined;
 
-  constructor(private readonly parts: ControlPlaneParts) {
+  constructor(private readonly parts: ControlPlaneDependencies) {
     this.life = parts.life;
   }
 
@@ -65,7 +65,7 @@ export class SimControlPlane {
       bootstrapObjects({ caCertificatePem: CA, apiHost: '127.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' }),
     );
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: clock.now() + 3_600_000 }) };
-    const facts = { caCertificatePem: CA, tokens, csrSigner: authority, frontProxy };
+    const facts = { caCertificatePem: CA, tokens, csrSigner: inertCa, frontProxy };
     const controllers = container
       .resolve(ClusterControllers)
       .shards(facts)
@@ -109,7 +109,7 @@ export class SimControlPlane {
 }
 
 /** Errors are broken invariants: nothing that simulation does may bring code to log one. */
-export function loggerOf(life: Life): Logger {
+export function loggerOf(life: SimProcess): Logger {
   const { world } = life;
   const note = (level: string) => (fields: Record<string, unknown>, message: string) => {
     if (life.isAlive) world.trace.add(`${life.name} ${level}: ${message} ${textOf(fields)}`);

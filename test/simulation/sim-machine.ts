@@ -13,12 +13,12 @@ import { SimulatedTransport } from '../../node-agent/containers/simulated-transp
 import { SimulatedUsage } from '../../node-agent/kubelet-api/simulated-usage.js';
 import { runtimeHandlers } from '../../schemas/messages/node-feeds.js';
 import { DiskAudit } from './disk-audit.js';
-import { DiskFolders, DiskRuntime } from './disk-runtime.js';
+import { DiskVolumes, DiskRuntime } from './disk-runtime.js';
 import { isOfJob } from './job-user.js';
-import { ModelledRules, noPrograms } from './modelled-services.js';
+import { ModelledRules, noListeners } from './modelled-services.js';
 import { loggerOf } from './sim-control-plane.js';
 import { diskBytes, SimDisk } from './sim-disk.js';
-import type { Life } from './world/sim-process.js';
+import type { SimProcess } from './world/sim-process.js';
 import type { World } from './world/world.js';
 // Loaded before a life begins: to read a file takes time that no seed knows.
 import '../../node-agent/housekeeping/evictor.js';
@@ -37,18 +37,18 @@ const THRESHOLDS = parseThresholds('memory.available<100Mi,nodefs.available<10%,
 const TOLD_MS = 60_000;
 
 export class SimMachine {
-  readonly hardware: Life;
+  readonly hardware: SimProcess;
   readonly runtime: DiskRuntime;
   readonly disk: SimDisk;
   /** Like a kernel's, they stay while no agent is there. */
   readonly rules = new ModelledRules();
-  readonly #volumes: DiskFolders;
+  readonly #volumes: DiskVolumes;
   readonly #evictions: DiskAudit;
   #state = new MemoryAgentState();
   onEvicted: (pod: string) => void = () => {};
   /** In a calm no container of a Job ends badly: the wait after its next failure might outlast the calm. */
   isCalm = false;
-  #agentLife: Life | undefined;
+  #agentLife: SimProcess | undefined;
   #agent: NodeAgent | undefined;
   #lives = 0;
   /** Of the world's time: until then it has too little memory. */
@@ -57,14 +57,14 @@ export class SimMachine {
   constructor(
     readonly name: string,
     private readonly world: World,
-    private readonly bus: { of(life: Life): Bus },
+    private readonly bus: { of(life: SimProcess): Bus },
     private readonly network: SimulatedNetwork,
     readonly address: string,
   ) {
     this.hardware = world.life(`machine ${name}`);
     const random = world.random(`machine ${name}`);
     this.disk = new SimDisk(world.random(`disk of ${name}`), world.nowMs);
-    this.#volumes = new DiskFolders(this.disk);
+    this.#volumes = new DiskVolumes(this.disk);
     this.#evictions = new DiskAudit(world, this.disk, (pod) => this.onEvicted(pod));
     const options = {
       clock: this.hardware.clock,
@@ -94,7 +94,7 @@ export class SimMachine {
   }
 
   /** Of the agent that lives, if one does. */
-  get agentLife(): Life | undefined {
+  get agentLife(): SimProcess | undefined {
     return this.hasAgent ? this.#agentLife : undefined;
   }
 
@@ -169,13 +169,13 @@ export class SimMachine {
     };
   }
 
-  #followServices({ feeds }: NodeAgent, life: Life): void {
+  #followServices({ feeds }: NodeAgent, life: SimProcess): void {
     const { name, address, rules } = this;
     void new ServiceFollower({
       feeds,
       rules: life.scoped(rules),
       place: { node: name, addresses: [address] },
-      ports: new MachinePorts(noPrograms(address)),
+      ports: new MachinePorts(noListeners(address)),
       checks: { isHealthy: false, note() {}, stop() {} },
       flows: { end() {}, stop() {} },
       clock: life.clock,

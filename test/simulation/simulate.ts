@@ -2,9 +2,9 @@
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { allMutations, type JudgedMutation } from './all-mutations.js';
-import { failureText, type LifeKind, lifeKinds, type SeedReport } from './simulation-kinds.js';
+import { failureText, type SimulationKind, simulationKinds, type SeedReport } from './simulation-kinds.js';
 import { runMutation } from './run-mutations.js';
-import { liveAll } from './seed-workers.js';
+import { runSeeds } from './seed-workers.js';
 
 interface Options {
   readonly seed?: number;
@@ -56,7 +56,7 @@ Examples:
   .opts<Options>();
 
 const MANY_SEEDS = 1_000;
-const kind: LifeKind = values.full ? 'full' : values.hosts ? 'hosts' : values.keepers ? 'keepers' : 'clusters';
+const kind: SimulationKind = values.full ? 'full' : values.hosts ? 'hosts' : values.keepers ? 'keepers' : 'clusters';
 const first = values.seed ?? values.from;
 const count = values.seed === undefined ? (values.seeds ?? 100) : 1;
 const isMany = count >= MANY_SEEDS;
@@ -69,7 +69,7 @@ process.exitCode = (await judged()) ? 0 : 1;
 async function judged(): Promise<boolean> {
   if (values.mutations) return judgeMutations();
   if (jobs === 1 && (values.stop || !isMany)) return judgeLives();
-  const { failures } = await liveAll({ kind, first, count }, jobs, values.stop === true || isMany, (text) =>
+  const { failures } = await runSeeds({ kind, first, count }, jobs, values.stop === true || isMany, (text) =>
     console.log(text),
   );
   return failures === 0;
@@ -81,7 +81,7 @@ async function judgeLives(): Promise<boolean> {
   let failures = 0;
   for (let seed = first; seed < first + count; seed++) {
     const beganMs = performance.now();
-    const report = await lifeKinds[kind](seed);
+    const report = await simulationKinds[kind](seed);
     lives++;
     console.log(lineOf(report, performance.now() - beganMs));
     if (values.about !== undefined)

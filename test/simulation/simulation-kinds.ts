@@ -1,8 +1,8 @@
 /** The kinds of lives that are lived from seeds. */
-import { runFullLife } from './full/run-full-simulation.js';
-import { runHostLife } from './hosts/run-host-simulation.js';
-import { runKeeperLife } from './failover/run-failover-simulation.js';
-import { runLife } from './run-cluster-simulation.js';
+import { runFullSimulation } from './full/run-full-simulation.js';
+import { runHostSimulation } from './hosts/run-host-simulation.js';
+import { runFailoverSimulation } from './failover/run-failover-simulation.js';
+import { runClusterSimulation } from './run-cluster-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -17,20 +17,24 @@ export interface SeedReport {
 }
 
 /** clusters: whole clusters of one process. hosts: several hosts over a faulty bus and store. full: whole control planes, gateways and machines over these. keepers: three machines that keep the store's master. */
-export type LifeKind = 'clusters' | 'hosts' | 'full' | 'keepers';
+export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers';
 
-export const lifeKinds: Readonly<Record<LifeKind, (seed: number) => Promise<SeedReport>>> = {
-  clusters: runLife,
-  hosts: runHostLife,
-  full: runFullLife,
-  keepers: runKeeperLife,
+export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
+  clusters: runClusterSimulation,
+  hosts: runHostSimulation,
+  full: runFullSimulation,
+  keepers: runFailoverSimulation,
 };
 
 /** What `npm run simulate` is to be told to live it again. */
-export const flagOf = (kind: LifeKind): string => (kind === 'clusters' ? '' : `--${kind} `);
+export const flagOf = (kind: SimulationKind): string => (kind === 'clusters' ? '' : `--${kind} `);
 
 /** The last lines of a life that failed, what failed, and how to repeat it. */
-export function failureText(kind: LifeKind, { seed, steps, failure, lastLines }: SeedReport, lines: number): string {
+export function failureText(
+  kind: SimulationKind,
+  { seed, steps, failure, lastLines }: SeedReport,
+  lines: number,
+): string {
   const { invariant } = failure as { invariant?: string };
   return [
     ...(lines > 0 ? lastLines.slice(-lines) : []).map((line) => `    ${line.slice(0, 240)}`),

@@ -1,10 +1,10 @@
 /** Declares the tests of one kind of simulation: determinism, a range of seeds, and the faults that these must cover. */
 import type { TestFn } from 'ava';
 import { deadlineFor } from '../harness/deadlines.js';
-import { failureText, type LifeKind, lifeKinds } from './simulation-kinds.js';
+import { failureText, type SimulationKind, simulationKinds } from './simulation-kinds.js';
 
-export interface LivesPart {
-  readonly kind: LifeKind;
+export interface SimulationSuite {
+  readonly kind: SimulationKind;
   readonly first: number;
   readonly count: number;
   /** Seeds first to last … */
@@ -17,9 +17,12 @@ export interface LivesPart {
 const SEEDS_PER_TEST = 25;
 const LINES = 25;
 
-export function livesOf(test: TestFn, { kind, first, count, promise, expected, timesMin }: LivesPart): void {
+export function declareSimulationTests(
+  test: TestFn,
+  { kind, first, count, promise, expected, timesMin }: SimulationSuite,
+): void {
   const totals = new Map<string, number>();
-  const live = lifeKinds[kind];
+  const live = simulationKinds[kind];
   Error.stackTraceLimit = 0; // Errors are made by the thousand here, and a seed that failed is lived again to be looked at.
 
   test.serial('a seed repeats its life exactly, and another seed lives another', async (t) => {

@@ -14,9 +14,9 @@ import { type Done, longestPauseMs, setKey, staleReads, WRITERS } from './histor
 import { machineAddress, makeNetwork, storeAddress } from './network.js';
 import { Tally, type Verdict } from './tally.js';
 import { TroupeClient } from './troupe-client.js';
-import { type Programs, StoreMachine } from './store-machine.js';
+import { type MachineSetup, StoreMachine } from './store-machine.js';
 
-export interface StoreFaults extends Programs {
+export interface StoreFaults extends MachineSetup {
   readonly faults: number;
   readonly only: string;
   readonly without?: string;

@@ -10,10 +10,10 @@ import { addMachine } from './network.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
 
-export type Part = 'redis' | 'voter' | 'keeper';
-export const allParts: readonly Part[] = ['redis', 'voter', 'keeper'];
+export type Component = 'redis' | 'voter' | 'keeper';
+export const allComponents: readonly Component[] = ['redis', 'voter', 'keeper'];
 
-export interface Programs {
+export interface MachineSetup {
   readonly redis: string;
   readonly etcd: string;
   /** The name of a mutation that keepers have. */
@@ -21,14 +21,14 @@ export interface Programs {
 }
 
 export class StoreMachine {
-  readonly #parts = new Map<Part, ChildProcess>();
+  readonly #parts = new Map<Component, ChildProcess>();
   readonly #folder: string;
 
   constructor(
     readonly fleet: Fleet,
     readonly address: string,
     parent: string,
-    private readonly programs: Programs,
+    private readonly programs: MachineSetup,
   ) {
     this.#folder = path.join(parent, this.name);
     mkdirSync(this.#folder, { recursive: true });
@@ -48,7 +48,7 @@ export class StoreMachine {
     return path.join(this.#folder, name);
   }
 
-  start(parts: readonly Part[] = allParts): void {
+  start(parts: readonly Component[] = allComponents): void {
     for (const part of parts) {
       const log = openSync(this.#file(`${part}.out`), 'a');
       const line = ['netns', 'exec', this.name, ...this.#commandOf(part)];
@@ -57,7 +57,7 @@ export class StoreMachine {
     }
   }
 
-  #commandOf(part: Part): readonly string[] {
+  #commandOf(part: Component): readonly string[] {
     const { redis, etcd, mutation } = this.programs;
     if (part === 'redis') return [redis, 'redis.conf'];
     if (part === 'voter') return [etcd, '--config-file', this.#file('voter.json')];
@@ -66,7 +66,7 @@ export class StoreMachine {
     return [process.execPath, ...hook, main, 'keeper', '--fleet', 'fleet.json', '--data', 'keeper'];
   }
 
-  async kill(parts: readonly Part[] = allParts): Promise<void> {
+  async kill(parts: readonly Component[] = allComponents): Promise<void> {
     const living = parts
       .map((part) => this.#parts.get(part)!)
       .filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
@@ -75,11 +75,11 @@ export class StoreMachine {
     await Promise.all(ends);
   }
 
-  freeze(parts: readonly Part[] = allParts): void {
+  freeze(parts: readonly Component[] = allComponents): void {
     for (const part of parts) freeze(this.#parts.get(part)!.pid!);
   }
 
-  thaw(parts: readonly Part[] = allParts): void {
+  thaw(parts: readonly Component[] = allComponents): void {
     for (const part of parts) this.#parts.get(part)!.kill('SIGCONT');
   }
 }

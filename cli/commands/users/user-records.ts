@@ -1,6 +1,6 @@
 /** Reads and writes the ConfigMap in which `troupe user` records users and revoked certificates. */
 import {
-  CERTIFICATE_LIFE_MAX_MS,
+  CERTIFICATE_LIFETIME_MAX_MS,
   isRevocationExpired,
   USER_REGISTRY,
   REGISTERED_USERS_MAX,
@@ -62,4 +62,4 @@ export async function writeUser(client: ClusterClient, person: RegisteredUser, n
   }
 }
 
-const yearDays = CERTIFICATE_LIFE_MAX_MS / 86_400_000;
+const yearDays = CERTIFICATE_LIFETIME_MAX_MS / 86_400_000;

@@ -9,7 +9,7 @@ import type { HostPorts, OpenPorts } from '../../containers/host-ports.js';
 import { runExecutable } from '../executables.js';
 import { machineRoutes } from '../machine-routes.js';
 import { listeningPorts } from '../services/listening-ports.js';
-import { endStaleFlows } from '../services/stale-flows.js';
+import { deleteStaleFlows } from '../services/stale-flows.js';
 import { addressesOf, hostIpOf, portTableText } from './port-table.js';
 
 /** The rules are reloaded periodically, because a firewall reload may remove them. */
@@ -73,7 +73,7 @@ export class NftHostPorts implements HostPorts {
     await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${again}${portTableText(this.table, open)}\n` : again);
     if (open.length === 0) return;
     await allowLocalhostAccess(open);
-    await endStaleFlows(open.flatMap(udpFrontends)).catch((error: Error) =>
+    await deleteStaleFlows(open.flatMap(udpFrontends)).catch((error: Error) =>
       this.logger.warn({ error: error.message }, 'clients of UDP may go on asking a pod that had the hostPort before'),
     );
   }

@@ -1,7 +1,7 @@
 /** Computes a frontend's elements in the maps of the rule table. Pure. */
 import { containsIp, type IpRange, ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
-import { endText } from './stable-slots.js';
+import { endpointText } from './stable-slots.js';
 import type { PickChain } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -26,7 +26,7 @@ export function elementsOf(frontend: Frontend, driver: ServiceDriver, numberOf: 
   for (const [map, chain] of chainsOf(frontend, driver)) elements.set(`${map} ${key}`, `goto ${chain}`);
   if (ends.length === 0) elements.set(`empty${digit} ${key}`, whenEmpty === 'drop' ? 'drop' : 'goto refuse');
   if (driver === 'ipvs') elements.set(`served${digit} ${key}`, '');
-  for (const [slot, end] of driver === 'ipvs' ? [] : ends.map(endText).entries()) {
+  for (const [slot, end] of driver === 'ipvs' ? [] : ends.map(endpointText).entries()) {
     if (affinitySeconds === 0 || digit === 6) elements.set(`ends${digit} ${key} . ${slot}`, end);
     else {
       const number = numberOf(end);
@@ -36,7 +36,8 @@ export function elementsOf(frontend: Frontend, driver: ServiceDriver, numberOf: 
   }
   if (sources.length > 0) elements.set(`ranged${digit} ${key}`, '');
   for (const range of widest(sources)) elements.set(`allowed${digit} ${key} . ${range}`, '');
-  for (const [slot, end] of endsFromInside.entries()) elements.set(`inner_ends${digit} ${key} . ${slot}`, endText(end));
+  for (const [slot, end] of endsFromInside.entries())
+    elements.set(`inner_ends${digit} ${key} . ${slot}`, endpointText(end));
   return elements;
 }
 

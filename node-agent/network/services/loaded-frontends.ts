@@ -5,7 +5,7 @@
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { changeCommands } from './element-changes.js';
 import { type Elements, elementsOf, frontendKey, chainsOf } from './frontend-elements.js';
-import { endText, inSlotsOf } from './stable-slots.js';
+import { endpointText, inSlotsOf } from './stable-slots.js';
 import { type PickChain, rulesOf } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -73,7 +73,10 @@ export class LoadedFrontends {
     const numbers = this.#numbers.get(key);
     if (!frontend.affinitySeconds) this.#numbers.delete(key);
     else
-      this.#numbers.set(key, new Map(ends.map(endText).map((end) => [end, numbers?.get(end) ?? ++this.#lastNumber])));
+      this.#numbers.set(
+        key,
+        new Map(ends.map(endpointText).map((end) => [end, numbers?.get(end) ?? ++this.#lastNumber])),
+      );
     return placed;
   }
 

@@ -19,7 +19,7 @@ import { SlicesByService } from '../../../networking/services/slices-by-service.
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { HealthChecks } from './health-checks.js';
-import { endText } from './stable-slots.js';
+import { endpointText } from './stable-slots.js';
 import type { MachinePorts } from './machine-ports.js';
 import type { ServiceRules } from './service-rules.js';
 import type { StaleFlows } from './stale-flows.js';
@@ -38,8 +38,8 @@ export interface ServiceFollowerDependencies {
 }
 
 const removedEndpoints = ({ before, after }: ClaimChange): readonly ServiceEndpoint[] => {
-  const stay = new Set(after && allEndpoints(after).map(endText));
-  return before?.protocol === 'TCP' ? allEndpoints(before).filter((end) => !stay.has(endText(end))) : [];
+  const stay = new Set(after && allEndpoints(after).map(endpointText));
+  return before?.protocol === 'TCP' ? allEndpoints(before).filter((end) => !stay.has(endpointText(end))) : [];
 };
 const allEndpoints = ({ ends, endsFromInside = [] }: Frontend): readonly ServiceEndpoint[] => [
   ...ends,

@@ -1,7 +1,7 @@
 /** Keeps endpoints in stable slots, so that adding or removing one changes only a few map elements. Pure. */
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 
-export const endText = ({ address, port }: ServiceEndpoint): string => `${address} . ${port}`;
+export const endpointText = ({ address, port }: ServiceEndpoint): string => `${address} . ${port}`;
 
 /** Orders `endpoints` as closely as possible to `before`. Returns `endpoints` itself if it is already in that order. */
 export function inSlotsOf(
@@ -16,10 +16,10 @@ function placedBeside(
   before: readonly ServiceEndpoint[],
   endpoints: readonly ServiceEndpoint[],
 ): readonly ServiceEndpoint[] {
-  const left = new Map(endpoints.map((end) => [endText(end), end]));
+  const left = new Map(endpoints.map((end) => [endpointText(end), end]));
   const slots = before.map((old) => {
-    const end = left.get(endText(old));
-    left.delete(endText(old));
+    const end = left.get(endpointText(old));
+    left.delete(endpointText(old));
     return end;
   });
   const added = [...left.values()];

@@ -79,14 +79,14 @@ export class StaleFlows {
   }
 
   async #end(frontends: readonly Frontend[], left: readonly string[]): Promise<void> {
-    await endStaleFlows(frontends, left).catch((error: Error) =>
+    await deleteStaleFlows(frontends, left).catch((error: Error) =>
       this.logger.warn({ error: error.message }, 'clients of pods that have gone may wait for minutes'),
     );
   }
 }
 
 /** Returns the number of deleted entries. Rejects if perl is missing or the agent lacks permission. */
-export async function endStaleFlows(
+export async function deleteStaleFlows(
   frontends: readonly Pick<Frontend, 'address' | 'port' | 'ends' | 'endsFromInside'>[],
   left: readonly string[] = [],
 ): Promise<number> {

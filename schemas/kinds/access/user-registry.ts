@@ -23,7 +23,7 @@ export interface RegisteredUser {
 /** The cluster's signers backdate certificates by this much, as in Kubernetes. */
 export const BACKDATED_MS = 5 * 60_000;
 /** The maximum lifetime of a user certificate, and therefore how long a revocation must be retained. */
-export const CERTIFICATE_LIFE_MAX_MS = 365 * 24 * 3_600_000;
+export const CERTIFICATE_LIFETIME_MAX_MS = 365 * 24 * 3_600_000;
 
 /** Encodes a user name as a valid, unique ConfigMap key. */
 export function registeredUserKey(name: string): string {
@@ -58,5 +58,5 @@ export function readRegisteredUsers(
 
 /** Whether the user was removed so long ago that all of their certificates have expired. */
 export function isRevocationExpired({ until, refusedBefore }: RegisteredUser, nowMs: number): boolean {
-  return until === undefined && !(Date.parse(refusedBefore ?? '') + CERTIFICATE_LIFE_MAX_MS > nowMs);
+  return until === undefined && !(Date.parse(refusedBefore ?? '') + CERTIFICATE_LIFETIME_MAX_MS > nowMs);
 }

@@ -8,7 +8,7 @@ import type { Links } from './links.js';
 import type { Role } from './role-process.js';
 
 /** What the released units start in a checkout. */
-export const unitProgramIn = (root: string): string => path.join(root, 'cli', 'bootstrap.cjs');
+export const unitEntryPointIn = (root: string): string => path.join(root, 'cli', 'bootstrap.cjs');
 
 export class OlderInstallation {
   readonly program: string;
@@ -20,7 +20,7 @@ export class OlderInstallation {
     { hosts, gateways, agents, nodesPerAgent }: ClusterSize,
     private readonly folder: string,
   ) {
-    this.program = unitProgramIn(root);
+    this.program = unitEntryPointIn(root);
     const nodes = Array.from({ length: agents }, (_, i) => `agent-${i + 1}:${nodesPerAgent}`).join(',');
     const members = ['--hosts', String(hosts), '--gateways', String(gateways), '--nodes', nodes];
     const line = [this.program, 'rights', '--cluster', cluster, '--out', folder, ...members];

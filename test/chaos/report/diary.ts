@@ -1,7 +1,7 @@
 /** What was done to the cluster and what came of it, as it happens. */
 import type { Operation } from '../check/operation.js';
 
-export interface Deed {
+export interface ChaosAction {
   readonly what: string;
   readonly beganMs: number;
   /** When it was over and healed. */
@@ -9,7 +9,7 @@ export interface Deed {
 }
 
 export class Diary {
-  readonly deeds: Deed[] = [];
+  readonly deeds: ChaosAction[] = [];
   readonly recoveries = new Map<string, number[]>();
   readonly answers = new Map<string, number>();
   readonly latenciesMs: number[] = [];
@@ -30,7 +30,7 @@ export class Diary {
 
   /** Runs a fault to its end, healing included. */
   async during(what: string, act: () => Promise<void>): Promise<void> {
-    const deed: Deed = { what, beganMs: Date.now(), endedMs: Number.POSITIVE_INFINITY };
+    const deed: ChaosAction = { what, beganMs: Date.now(), endedMs: Number.POSITIVE_INFINITY };
     this.deeds.push(deed);
     this.tell(what);
     await act();

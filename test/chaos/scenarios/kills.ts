@@ -2,12 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { faultNamed } from '../faults/faults.js';
 import { percentile } from '../report/figures.js';
-import { type Story, usualSize, usualTraffic } from './scenario.js';
+import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const servedMaxMs = 3_000;
 const calmMs = { min: 500, max: 2_500 };
 
-export function kills(count: number): Story {
+export function kills(count: number): Scenario {
   return {
     about: `${count} times kill -9 of a host: every shard is served again within ${servedMaxMs / 1_000} s (p99)`,
     size: usualSize,

@@ -5,7 +5,7 @@ import type { RunScene } from '../chaos-run.js';
 import type { ApiClient, Json } from '../traffic/api-client.js';
 import { succeeded } from '../traffic/traffic.js';
 import { ItemTraffic, itemsPath, type Written } from './item-traffic.js';
-import { type Story, usualSize } from './scenario.js';
+import { type Scenario, usualSize } from './scenario.js';
 import { cutAppendFile, frozenReplica, sameBackup, type TailLoss } from './tail-losses.js';
 import { deploymentPods, TailPods } from './tail-pods.js';
 
@@ -13,7 +13,7 @@ const tailMs = 1_000;
 const calmMs = 1_500;
 const watchMs = 3_000;
 
-export const lostTail: Story = {
+export const lostTail: Scenario = {
   about:
     'the append-only file cut back, the same backup restored twice, fail-over to a frozen replica: exactly the suffix is lost, and those who had seen it are told',
   size: usualSize,

@@ -7,14 +7,14 @@ import type { Answer } from '../traffic/api-client.js';
 import { succeeded } from '../traffic/traffic.js';
 import { podsPath, readyPods } from './ready-pods.js';
 import { tainted } from './silence.js';
-import { type Story, usualSize, usualTraffic } from './scenario.js';
+import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const pods = 60;
 const askEveryMs = 1_000;
 /** What was under way when the server went may take its time; after that a caller is told at once or within this. */
 const afterMs = 12_000;
 
-export function away(awayMs: number): Story {
+export function outages(awayMs: number): Scenario {
   return {
     about: `NATS and Redis away for ${awayMs / 1_000} s each: pods and nodes stay as they are, old reads go on, the rest answers 503 with Retry-After`,
     size: usualSize,

@@ -2,13 +2,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RunScene } from '../chaos-run.js';
 import { faultNamed, pickFault } from '../faults/faults.js';
-import { type Story, usualSize, usualTraffic } from './scenario.js';
+import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const calmMs = { min: 2_000, max: 8_000 };
 const violationsMax = 100;
 
 /** `names`: only these, each once in turn. `pairShare`: how often two things happen at once. */
-export function byChance(minutes: number, names: readonly string[], pairShare: number): Story {
+export function randomFaults(minutes: number, names: readonly string[], pairShare: number): Scenario {
   const about = names.length > 0 ? names.join(', ') : `faults by chance for ${minutes} minutes`;
   return {
     about,

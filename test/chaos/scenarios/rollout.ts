@@ -3,12 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { aDeployment } from '../../harness/a-workload.js';
 import type { RunScene } from '../chaos-run.js';
 import { succeeded } from '../traffic/traffic.js';
-import { type Story, usualSize } from './scenario.js';
+import { type Scenario, usualSize } from './scenario.js';
 
 const path = '/apis/apps/v1/namespaces/default/deployments';
 const deadlineMs = 600_000;
 
-export function rollout(pods: number): Story {
+export function rollout(pods: number): Scenario {
   return {
     about: `a rollout of ${pods} pods completes although two of three hosts are killed and three more started`,
     size: { ...usualSize, nodesPerAgent: 10 },

@@ -4,12 +4,12 @@ import type { RunScene } from '../chaos-run.js';
 import type { ApiClient } from '../traffic/api-client.js';
 import { aConfigMap } from '../../harness/a-workload.js';
 import { faultNamed } from '../faults/faults.js';
-import { type Story, usualSize, usualTraffic } from './scenario.js';
+import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const calmMs = 1_000;
 const place = '/api/v1/namespaces/default/configmaps';
 
-export function rolls(count: number): Story {
+export function rolls(count: number): Scenario {
   return {
     about: `${count} rolls of a host, a gateway and a NATS server each, without a failed request`,
     size: { ...usualSize, natsServers: 2 },

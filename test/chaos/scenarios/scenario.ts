@@ -3,7 +3,7 @@ import type { RunScene } from '../chaos-run.js';
 import type { ClusterSize } from '../cluster/chaos-cluster.js';
 import type { TrafficSize } from '../traffic/traffic.js';
 
-export interface Story {
+export interface Scenario {
   readonly about: string;
   readonly size: ClusterSize;
   readonly traffic: TrafficSize;

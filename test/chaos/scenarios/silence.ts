@@ -3,12 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { RunScene } from '../chaos-run.js';
 import type { Json } from '../traffic/api-client.js';
 import { succeeded } from '../traffic/traffic.js';
-import { type Story, usualSize } from './scenario.js';
+import { type Scenario, usualSize } from './scenario.js';
 
 const silentAgents = 4;
 const backMaxMs = 60_000;
 
-export function silence(silentMs: number): Story {
+export function silence(silentMs: number): Scenario {
   return {
     about: `silence of ${silentAgents} of 12 agents, for ${silentMs / 1_000} s taints only those`,
     size: { ...usualSize, agents: 12, nodesPerAgent: 1 },

@@ -3,14 +3,14 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { buildOf } from '../../harness/checkout.js';
 import type { RunScene } from '../chaos-run.js';
-import { unitProgramIn } from '../cluster/older-installation.js';
-import { type Story, usualSize, usualTraffic } from './scenario.js';
+import { unitEntryPointIn } from '../cluster/older-installation.js';
+import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const calmMs = 2_000;
-const ownProgram = unitProgramIn(path.resolve(import.meta.dirname, '../../../..'));
+const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../..'));
 
 /** `from` is a commit, or a folder with a build of one. */
-export function upgrade(from: string, say: (text: string) => void): Story {
+export function upgrade(from: string, say: (text: string) => void): Scenario {
   const root = buildOf(from, say);
   return {
     about: `from ${from}, with its rights and its units' commands, to this version, back, and here again, one process after the other, without a failed request`,
@@ -18,7 +18,7 @@ export function upgrade(from: string, say: (text: string) => void): Story {
     traffic: usualTraffic,
     async act(scene) {
       await roll(scene, 'upgraded', ownProgram);
-      await roll(scene, 'taken back', unitProgramIn(root));
+      await roll(scene, 'taken back', unitEntryPointIn(root));
       await roll(scene, 'upgraded', ownProgram);
       for (const [what, times] of scene.diary.answers)
         if (!/^\d+$/.test(what)) scene.verdict.broken('an upgrade fails no request', `${what}: ${times} times`);

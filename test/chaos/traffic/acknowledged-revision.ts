@@ -1,7 +1,7 @@
 /** The newest revision that any client has been told of: what a read that is sent afterwards must at least show. */
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 
-export class Told {
+export class AcknowledgedRevision {
   #revision = 0;
 
   get revision(): number {

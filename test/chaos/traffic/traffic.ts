@@ -9,7 +9,7 @@ import type { Verdict } from '../check/verdict.js';
 import { WatchCheck } from '../check/watch-check.js';
 import { LogFollower } from '../model/log-follower.js';
 import { type Answer, ApiClient, endpointOf, type Json } from './api-client.js';
-import { Told } from './acknowledged-revision.js';
+import { AcknowledgedRevision } from './acknowledged-revision.js';
 import { Watcher } from './watcher.js';
 import { Writer } from './writer.js';
 
@@ -52,7 +52,7 @@ export class Traffic {
     const first = this.client(0);
     await succeeded(() => first.request('POST', '/api/v1/namespaces', aNamespace(namespace)));
     this.#follower.start();
-    const told = new Told();
+    const told = new AcknowledgedRevision();
     for (let i = 0; i < this.size.writers; i++) this.#addWriter(i, told);
     if (this.size.writers > 0) this.#addWatchers();
     this.#writing = Promise.all(this.#writers.map((writer) => writer.run()));
@@ -77,7 +77,7 @@ export class Traffic {
     return this.cluster.gateways.map((_, i) => this.client(gateway + i));
   }
 
-  #addWriter(i: number, told: Told): void {
+  #addWriter(i: number, told: AcknowledgedRevision): void {
     const random = new SeededRandom(this.seed, `writer ${i}`);
     const recorder = {
       began: (id: string, key: string) => this.operations.began(id, key),

@@ -4,7 +4,7 @@ import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { Watched, WatchCheck } from '../check/watch-check.js';
 import type { Answer, ApiClient, Json } from './api-client.js';
 
-export interface WatcherParts {
+export interface WatcherDependencies {
   readonly watched: Watched;
   readonly clients: readonly ApiClient[];
   readonly random: SeededRandom;
@@ -21,7 +21,7 @@ export class Watcher {
   #resourceVersion = '';
   #client = 0;
 
-  constructor(private readonly parts: WatcherParts) {}
+  constructor(private readonly parts: WatcherDependencies) {}
 
   stop(): void {
     this.#end.abort();

@@ -3,19 +3,19 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { Operation, Verb } from '../check/operation.js';
 import type { Answer, ApiClient, Json } from './api-client.js';
-import type { Told } from './acknowledged-revision.js';
+import type { AcknowledgedRevision } from './acknowledged-revision.js';
 
 export interface Recorder {
   began(id: string, key: string): void;
   ended(operation: Operation): void;
 }
 
-export interface WriterParts {
+export interface WriterDependencies {
   readonly name: string;
   /** Asked in this order, from one that can't be reached to the next. */
   readonly clients: readonly ApiClient[];
   readonly random: SeededRandom;
-  readonly told: Told;
+  readonly told: AcknowledgedRevision;
   readonly recorder: Recorder;
   readonly namespace: string;
   /** Objects that all writers share. */
@@ -41,7 +41,7 @@ export class Writer {
   #client = 0;
   #isEnded = false;
 
-  constructor(private readonly parts: WriterParts) {}
+  constructor(private readonly parts: WriterDependencies) {}
 
   stop(): void {
     this.#isEnded = true;

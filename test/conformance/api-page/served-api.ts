@@ -2,7 +2,7 @@
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
 import { NotFoundError } from '../../../schemas/errors.js';
 import { startStage } from '../../harness/stage.js';
-import { aGateway, type Answer, type Ask } from '../../unit/gateway/on-stage.js';
+import { aGateway, type Answer, type SendRequest } from '../../unit/gateway/on-stage.js';
 import type { ApiRow } from './stable-api.js';
 
 interface Listed {
@@ -21,7 +21,7 @@ const absent = async () => {
 };
 
 /** A gateway with all that it can have, before a control plane in memory. */
-export async function wholeGateway(): Promise<Ask> {
+export async function wholeGateway(): Promise<SendRequest> {
   const { controlPlane } = await startStage();
   const address = { apiHost: '10.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' };
   // Pods wait for their account, which a controller makes elsewhere.
@@ -52,12 +52,12 @@ export async function servedApi(): Promise<ApiRow[]> {
 const rootOf = (groupVersion: string) =>
   groupVersion.includes('/') ? `/apis/${groupVersion}` : `/api/${groupVersion}`;
 
-async function rowsOf(ask: Ask, groupVersion: string): Promise<ApiRow[]> {
+async function rowsOf(ask: SendRequest, groupVersion: string): Promise<ApiRow[]> {
   const { resources } = (await ask('GET', rootOf(groupVersion))).body as { resources: Listed[] };
   return Promise.all(resources.map((resource) => rowOf(ask, groupVersion, resource)));
 }
 
-async function rowOf(ask: Ask, groupVersion: string, listed: Listed): Promise<ApiRow> {
+async function rowOf(ask: SendRequest, groupVersion: string, listed: Listed): Promise<ApiRow> {
   const { name: resource, kind, group = '', version, namespaced, shortNames = [], categories = [] } = listed;
   const own = version === undefined ? '' : `${group ? `${group}/` : ''}${version}.`;
   const verbs: string[] = [];
@@ -78,7 +78,7 @@ const REQUESTS: Readonly<Record<string, readonly [string, string, string?, strin
 };
 
 async function isAnswered(
-  ask: Ask,
+  ask: SendRequest,
   groupVersion: string,
   { name, namespaced }: Listed,
   verb: string,

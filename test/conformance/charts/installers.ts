@@ -36,7 +36,7 @@ export interface Installer {
   uninstall(k: KubectlSession, chart: Chart): Promise<void>;
 }
 
-export const chartFolder = ({ name }: Chart): string => path.join(folder, name);
+export const chartDirectory = ({ name }: Chart): string => path.join(folder, name);
 export const renderedFile = ({ name }: Chart): string => path.join(folder, 'rendered', `${name}.yaml`);
 
 const flagsOf = (settings: readonly Setting[]): string[] =>
@@ -75,11 +75,11 @@ const withHelm = (helm: Helm): Installer => ({
   title: helm.title,
   async install(k, chart) {
     const flags = ['--create-namespace', '--wait', deadline, ...flagsOf(chart.settings)];
-    await runHelm(helm, k, ['install', 'shop', chartFolder(chart), ...flags]);
+    await runHelm(helm, k, ['install', 'shop', chartDirectory(chart), ...flags]);
   },
   async beginUpgrade(k, chart, change) {
     const flags = ['--reuse-values', '--no-hooks', ...flagsOf([change])]; // A hook would wait for the new server.
-    await runHelm(helm, k, ['upgrade', 'shop', chartFolder(chart), ...flags]);
+    await runHelm(helm, k, ['upgrade', 'shop', chartDirectory(chart), ...flags]);
   },
   async rollBack(k) {
     await runHelm(helm, k, ['rollback', 'shop', '1', '--wait', deadline]);

@@ -14,11 +14,11 @@ import {
 } from '@kubernetes/client-node';
 import { aConfigMap, aPod } from '../../harness/a-workload.js';
 import { until } from '../../harness/kubectl-session.js';
-import { onCluster, type Place } from '../../harness/on-cluster.js';
+import { onCluster, type ClusterTestContext } from '../../harness/on-cluster.js';
 
 const check = await onCluster();
 
-function configOf({ troupe }: Place): KubeConfig {
+function configOf({ troupe }: ClusterTestContext): KubeConfig {
   const config = new KubeConfig();
   config.loadFromFile(troupe.kubeconfig);
   return config;

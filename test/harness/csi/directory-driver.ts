@@ -37,7 +37,7 @@ function unbind(path: string): void {
   if (isMounted(path)) execFileSync('umount', [path]);
 }
 
-export class FolderDriver {
+export class DirectoryDriver {
   readonly hooks: DriverHooks = {};
   readonly calls: string[] = [];
   /** What it was last told, by the method. */

@@ -8,7 +8,7 @@ import type { DriverHooks } from './directory-driver.js';
 export const KUBERNETES_DRIVER = 'mock.example.com';
 
 /** The folder of what was built; undefined where nothing was. */
-export const vendorsPrograms = process.env['TROUPE_CSI_PROGRAMS'];
+export const csiBinariesDirectory = process.env['TROUPE_CSI_PROGRAMS'];
 
 export class KubernetesDriver {
   readonly hooks: DriverHooks = {};
@@ -55,7 +55,7 @@ export class KubernetesDriver {
   }
 
   #run(name: string, args: readonly string[]): ChildProcess {
-    const program = spawn(join(vendorsPrograms!, name), args, { stdio: ['pipe', 'pipe', 'ignore'] });
+    const program = spawn(join(csiBinariesDirectory!, name), args, { stdio: ['pipe', 'pipe', 'ignore'] });
     program.stdin!.on('error', () => {}); // It may have been stopped.
     this.#programs.push(program);
     return program;

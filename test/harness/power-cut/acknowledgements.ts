@@ -1,16 +1,16 @@
 /** What a recorded process tells while it works, each in the moment in which its caller would know it. One JSON line each. */
 
 /** Of one write: `[revision, kind, key, digest of the bytes]`. */
-export type ToldEntry = readonly [number, 'put' | 'delete' | 'marker', string, string];
+export type AcknowledgedEntry = readonly [number, 'put' | 'delete' | 'marker', string, string];
 
-export type Told =
+export type Acknowledgement =
   /** After an open: what is there. `history` holds snapshots as puts, and the log. */
   | { readonly t: 'opened'; readonly nowMs: number; readonly types: Readonly<Record<string, OpenedType>> }
   | {
       readonly t: 'committed';
       readonly type: string;
       readonly storeGeneration: number;
-      readonly entry: ToldEntry;
+      readonly entry: AcknowledgedEntry;
       readonly askId: string | undefined;
       readonly slot: number;
       readonly sentMs: number;
@@ -35,12 +35,12 @@ export type Told =
 export interface OpenedType {
   readonly storeGeneration: number;
   readonly newest: number;
-  readonly history: readonly ToldEntry[];
+  readonly history: readonly AcknowledgedEntry[];
 }
 
 /** A told line with its place in the recording. */
-export interface ToldAt {
+export interface RecordedAcknowledgement {
   readonly at: number;
   readonly life: number;
-  readonly told: Told;
+  readonly told: Acknowledgement;
 }

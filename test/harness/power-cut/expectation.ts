@@ -1,11 +1,11 @@
 /** What a store must hold that is opened after a power cut, given what was told before it. */
 import type { AskRecord } from '../../../runtime/snapshots/snapshot-store.js';
 import type { TypeContent } from './store-content.js';
-import type { Told, ToldAt, ToldEntry } from './acknowledgements.js';
+import type { Acknowledgement, RecordedAcknowledgement, AcknowledgedEntry } from './acknowledgements.js';
 
 const ASKS_AGE_MS = 60_000;
 
-type Kept = Extract<Told, { t: 'sent' | 'done' }>;
+type Kept = Extract<Acknowledgement, { t: 'sent' | 'done' }>;
 
 export interface ExpectedType {
   /** The newest revision that somebody knew of. */
@@ -13,7 +13,7 @@ export interface ExpectedType {
   /** The largest generation that somebody knew of. */
   readonly storeGeneration: number;
   /** Whatever any told line says about a revision, also after the cut. */
-  readonly entries: ReadonlyMap<number, ToldEntry>;
+  readonly entries: ReadonlyMap<number, AcknowledgedEntry>;
   /** That a repeat may still come for. */
   readonly asks: readonly AskRecord[];
   /** Of each slot. */
@@ -29,11 +29,11 @@ export interface ExpectedValue {
 }
 
 export class Expectation {
-  readonly #before: readonly ToldAt[];
+  readonly #before: readonly RecordedAcknowledgement[];
 
   /** `life` is the one in which the cut comes. */
   constructor(
-    private readonly told: readonly ToldAt[],
+    private readonly told: readonly RecordedAcknowledgement[],
     cut: number,
     private readonly life: number,
   ) {
@@ -75,8 +75,8 @@ export class Expectation {
   }
 
   /** A life's writes that nobody was told of are told by the next life's opening, if they survived its end. */
-  #entries(name: string): Map<number, ToldEntry> {
-    const entries = new Map<number, ToldEntry>();
+  #entries(name: string): Map<number, AcknowledgedEntry> {
+    const entries = new Map<number, AcknowledgedEntry>();
     for (const { told, life } of this.told) {
       if (life > this.life + 1) break;
       if (told.t === 'opened') for (const entry of told.types[name]?.history ?? []) entries.set(entry[0], entry);
@@ -108,7 +108,7 @@ function valuesAfter(values: readonly (string | null)[] | undefined, told: Kept)
 }
 
 /** Why the content is not what it must be; undefined if it is. Lost is what was acknowledged and is not there. */
-export function whyWrong(type: string, content: TypeContent, expected: ExpectedType): string | undefined {
+export function findMismatch(type: string, content: TypeContent, expected: ExpectedType): string | undefined {
   const { newest, log, storeGeneration, garbled } = content;
   if (newest < expected.known)
     return `lost: ${type} ends at revision ${newest}, and ${expected.known} was acknowledged`;
@@ -126,7 +126,7 @@ export function whyWrong(type: string, content: TypeContent, expected: ExpectedT
   return whyOtherState(type, content, expected);
 }
 
-const sameEntry = (a: ToldEntry, b: ToldEntry): boolean => a.every((field, i) => field === b[i]);
+const sameEntry = (a: AcknowledgedEntry, b: AcknowledgedEntry): boolean => a.every((field, i) => field === b[i]);
 
 function whyOtherState(
   type: string,

@@ -5,10 +5,10 @@ import { LmdbStore } from '../../../runtime/snapshots/lmdb-store.js';
 import { StoreUnusableError } from '../../../runtime/snapshots/snapshot-store.js';
 import { ManualClock } from '../manual-clock.js';
 import { bodyFor } from './body.js';
-import { Expectation, type ExpectedType, whyWrong } from './expectation.js';
+import { Expectation, type ExpectedType, findMismatch } from './expectation.js';
 import { LIMITS, SLOTS } from './recorded-process.js';
 import { contentOf } from './store-content.js';
-import type { ToldAt } from './acknowledgements.js';
+import type { RecordedAcknowledgement } from './acknowledgements.js';
 
 export interface ImageToCheck {
   readonly directory: string;
@@ -24,7 +24,10 @@ export interface CheckedImage {
 
 const INCARNATION = 'after-the-cut';
 
-async function problemOf({ directory, cut, life }: ImageToCheck, told: readonly ToldAt[]): Promise<string | undefined> {
+async function problemOf(
+  { directory, cut, life }: ImageToCheck,
+  told: readonly RecordedAcknowledgement[],
+): Promise<string | undefined> {
   const store = await LmdbStore.open({
     directory,
     incarnation: INCARNATION,
@@ -39,7 +42,7 @@ async function problemOf({ directory, cut, life }: ImageToCheck, told: readonly 
       const expected = expectation.type(type);
       const content = await contentOf(store, type);
       const problem =
-        whyWrong(type, content, expected) ??
+        findMismatch(type, content, expected) ??
         (await whyOtherAsks(store, type, expected)) ??
         (await whyNoCommit(store, type, content.newest, expected));
       if (problem) return problem;
@@ -90,7 +93,7 @@ async function whyOtherValues(store: LmdbStore, expectation: Expectation): Promi
   return undefined;
 }
 
-async function check(image: ImageToCheck, told: readonly ToldAt[]): Promise<CheckedImage> {
+async function check(image: ImageToCheck, told: readonly RecordedAcknowledgement[]): Promise<CheckedImage> {
   try {
     return { problem: await problemOf(image, told) };
   } catch (error) {
@@ -100,7 +103,7 @@ async function check(image: ImageToCheck, told: readonly ToldAt[]): Promise<Chec
 }
 
 if (process.argv[1] === import.meta.filename) {
-  const told = JSON.parse(readFileSync(process.argv[2] as string, 'utf8')) as ToldAt[];
+  const told = JSON.parse(readFileSync(process.argv[2] as string, 'utf8')) as RecordedAcknowledgement[];
   process.on('message', (image: ImageToCheck) => {
     void check(image, told).then((checked) => process.send?.(checked));
   });

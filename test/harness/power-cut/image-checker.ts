@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Image } from './cut-images.js';
 import type { CheckedImage, ImageToCheck } from './image-check.js';
-import type { ToldAt } from './acknowledgements.js';
+import type { RecordedAcknowledgement } from './acknowledgements.js';
 
 const PROGRAM = fileURLToPath(new URL('image-check.js', import.meta.url));
 const ANSWER_WITHIN_MS = 30_000;
@@ -17,7 +17,7 @@ export class ImageChecker {
   /** `folder` is the checker's own, and is emptied by `end`. */
   constructor(
     private readonly folder: string,
-    told: readonly ToldAt[],
+    told: readonly RecordedAcknowledgement[],
   ) {
     mkdirSync(folder, { recursive: true });
     this.#toldPath = join(folder, 'told.json');

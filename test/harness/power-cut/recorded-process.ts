@@ -11,9 +11,9 @@ import { SeededRandom } from '../../simulation/world/seeded-random.js';
 import { ManualClock } from '../manual-clock.js';
 import { bodyFor, digestOf } from './body.js';
 import { contentOf, historyOf } from './store-content.js';
-import type { OpenedType, Told, ToldEntry } from './acknowledgements.js';
+import type { OpenedType, Acknowledgement, AcknowledgedEntry } from './acknowledgements.js';
 
-export interface LifePlan {
+export interface ProcessPlan {
   readonly directory: string;
   readonly toldPath: string;
   readonly incarnation: string;
@@ -49,7 +49,7 @@ class RecordedLife {
   #serial = 0;
   #answers = 0;
 
-  constructor(private readonly plan: LifePlan) {
+  constructor(private readonly plan: ProcessPlan) {
     this.#random = new SeededRandom(plan.seed, plan.incarnation);
     this.#clock = new ManualClock(plan.nowMs);
     this.#told = openSync(plan.toldPath, 'a');
@@ -82,7 +82,7 @@ class RecordedLife {
     this.#tell({ t: 'opened', nowMs: this.#clock.now(), types });
   }
 
-  #tell(told: Told): void {
+  #tell(told: Acknowledgement): void {
     writeSync(this.#told, `${JSON.stringify(told)}\n`);
   }
 
@@ -158,7 +158,7 @@ class RecordedLife {
       const { revision, storeGeneration } = outcome;
       if (write.kind === 'put') this.#revisions.set(`${type} ${key}`, revision);
       else this.#revisions.delete(`${type} ${key}`);
-      const entry: ToldEntry = [revision, write.kind, key, digestOf(write.bytes)];
+      const entry: AcknowledgedEntry = [revision, write.kind, key, digestOf(write.bytes)];
       this.#tell({ t: 'committed', type, storeGeneration, entry, askId, slot, sentMs });
       this.#answers++;
     });
@@ -195,5 +195,5 @@ class RecordedLife {
 const blockFor = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
 if (process.argv[1] === import.meta.filename) {
-  await new RecordedLife(JSON.parse(process.argv[2] as string) as LifePlan).run();
+  await new RecordedLife(JSON.parse(process.argv[2] as string) as ProcessPlan).run();
 }

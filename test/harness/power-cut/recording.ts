@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DiskEvent } from './disk-event.js';
 import { RecordedDisk } from './recorded-disk.js';
-import type { LifePlan } from './recorded-process.js';
+import type { ProcessPlan } from './recorded-process.js';
 import { SyscallReader, TRACED } from './syscall-reader.js';
-import type { Told, ToldAt } from './acknowledgements.js';
+import type { Acknowledgement, RecordedAcknowledgement } from './acknowledgements.js';
 
 export interface Recording {
   /** The folder of the store; as the lives left it. */
@@ -16,17 +16,17 @@ export interface Recording {
   /** What was in the data file before, durably. */
   readonly base: Buffer | undefined;
   readonly events: readonly DiskEvent[];
-  readonly told: readonly ToldAt[];
+  readonly told: readonly RecordedAcknowledgement[];
 }
 
-export type LifeSpec = Pick<LifePlan, 'commits' | 'end'>;
+export type ProcessSpec = Pick<ProcessPlan, 'commits' | 'end'>;
 
 export interface RecordingOptions {
   readonly strace: string;
   /** Absolute, without symbolic links, and there; the store is made in `data/store` below it, unless it is there already. */
   readonly root: string;
   readonly seed: number;
-  readonly lives: readonly LifeSpec[];
+  readonly lives: readonly ProcessSpec[];
   readonly nowMs: number;
   readonly noFlushWait?: boolean;
 }
@@ -46,7 +46,7 @@ export async function record(options: RecordingOptions): Promise<Recording> {
   const events: DiskEvent[] = [];
   for (const [life, spec] of lives.entries()) {
     const begin = events.push({ kind: 'life' });
-    const plan: LifePlan = {
+    const plan: ProcessPlan = {
       ...spec,
       directory,
       toldPath: join(root, 'told'),
@@ -63,7 +63,7 @@ export async function record(options: RecordingOptions): Promise<Recording> {
   return { directory, base, events, told: toldOf(events) };
 }
 
-async function recordLife({ strace, root }: RecordingOptions, plan: LifePlan, events: DiskEvent[]): Promise<void> {
+async function recordLife({ strace, root }: RecordingOptions, plan: ProcessPlan, events: DiskEvent[]): Promise<void> {
   const trace = join(root, 'trace');
   const args = [
     '-f',
@@ -97,12 +97,12 @@ async function recordLife({ strace, root }: RecordingOptions, plan: LifePlan, ev
   rmSync(trace);
 }
 
-function toldOf(events: readonly DiskEvent[]): ToldAt[] {
+function toldOf(events: readonly DiskEvent[]): RecordedAcknowledgement[] {
   let life = -1;
-  const told: ToldAt[] = [];
+  const told: RecordedAcknowledgement[] = [];
   for (const [at, event] of events.entries()) {
     if (event.kind === 'life') life++;
-    else if (event.kind === 'told') told.push({ at, life, told: JSON.parse(event.line) as Told });
+    else if (event.kind === 'told') told.push({ at, life, told: JSON.parse(event.line) as Acknowledgement });
   }
   return told;
 }

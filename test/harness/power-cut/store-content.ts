@@ -2,13 +2,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LogEntry, SnapshotStore, StoreType } from '../../../runtime/snapshots/snapshot-store.js';
 import { digestOf, isBodyOf } from './body.js';
-import type { ToldEntry } from './acknowledgements.js';
+import type { AcknowledgedEntry } from './acknowledgements.js';
 
 export interface TypeContent {
   readonly storeGeneration: number;
   readonly newest: number;
   /** From the oldest that is kept. */
-  readonly log: readonly ToldEntry[];
+  readonly log: readonly AcknowledgedEntry[];
   /** Of each key, its revision and the digest of its bytes. */
   readonly state: ReadonlyMap<string, readonly [number, string]>;
   /** Bytes that are nobody's. */
@@ -28,7 +28,7 @@ export async function contentOf(store: SnapshotStore, type: StoreType): Promise<
     surveyed.set(key, [revision, digestOf(bytes)]);
   });
   const log = (await wholeLog(store, type)).map(
-    ({ revision, kind, key = '', bytes }): ToldEntry => [
+    ({ revision, kind, key = '', bytes }): AcknowledgedEntry => [
       revision,
       kind,
       key,
@@ -56,8 +56,8 @@ async function wholeLog(store: SnapshotStore, type: StoreType): Promise<LogEntry
 }
 
 /** Enough to tell the state at the newest revision, and at those to which the log reaches back. */
-export function historyOf({ log, state }: TypeContent): ToldEntry[] {
-  const history = new Map<number, ToldEntry>();
+export function historyOf({ log, state }: TypeContent): AcknowledgedEntry[] {
+  const history = new Map<number, AcknowledgedEntry>();
   for (const [key, [revision, digest]] of state) history.set(revision, [revision, 'put', key, digest]);
   for (const entry of log) history.set(entry[0], entry);
   return [...history.values()].sort(([a], [b]) => a - b);

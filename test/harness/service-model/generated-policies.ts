@@ -1,12 +1,12 @@
 /** NetworkPolicies for the client and the ends of generated Services, with their labels, namespaces and named ports. */
 import { aPolicyCluster, type PolicyCluster, type PolicyWords } from '../../model/policy-cluster.js';
-import { picksOf } from '../any-fields.js';
-import { END_PORTS, POD, POD_ENDS } from './generated-services.js';
+import { seededPick } from '../any-fields.js';
+import { ENDPOINT_PORTS, POD, POD_ENDPOINTS } from './generated-services.js';
 
 const WORDS: PolicyWords = {
-  addresses: [POD, ...POD_ENDS],
+  addresses: [POD, ...POD_ENDPOINTS],
   // A rule for a Service's own port must not let anything pass, and a range may begin below the ends' ports.
-  ports: [...END_PORTS, ...END_PORTS, 80, 8_900],
+  ports: [...ENDPOINT_PORTS, ...ENDPOINT_PORTS, 80, 8_900],
   protocols: ['TCP', 'TCP', 'TCP', 'UDP'],
   cidrs: ['10.200.0.0/16', '10.200.0.8/29', '10.200.0.11/32', '10.96.0.0/16', '192.0.2.0/24', '0.0.0.0/0'],
   exceptions: {
@@ -17,4 +17,4 @@ const WORDS: PolicyWords = {
   },
 };
 
-export const generatedPolicies = (seed: number): PolicyCluster => aPolicyCluster(picksOf(seed), WORDS);
+export const generatedPolicies = (seed: number): PolicyCluster => aPolicyCluster(seededPick(seed), WORDS);

@@ -1,7 +1,7 @@
 /** Sets of Services, EndpointSlices and nodes as a cluster may store them, from a seed: few addresses and ports, so that they meet. */
 import type { Random } from '../../../runtime/process/random.js';
 
-export interface GeneratedEnd {
+export interface GeneratedEndpoint {
   readonly addresses: readonly [string];
   readonly nodeName?: string;
   readonly conditions: { readonly ready?: boolean; readonly serving?: boolean; readonly terminating?: boolean };
@@ -14,7 +14,7 @@ export interface GeneratedEnd {
 export interface GeneratedSlice {
   readonly service: string;
   readonly ports: readonly { readonly name: string; readonly protocol: string; readonly port: number }[];
-  readonly endpoints: readonly GeneratedEnd[];
+  readonly endpoints: readonly GeneratedEndpoint[];
 }
 
 export interface GeneratedService {
@@ -53,9 +53,9 @@ export const OUTSIDER = '192.0.2.100';
 /** The client inside the cluster. */
 export const POD = '10.200.1.250';
 /** The last end is on the node's own network, and the others are pods. */
-export const POD_ENDS = Array.from({ length: 5 }, (_, i) => `10.200.0.${10 + i}`);
-export const MACHINE_END = '10.200.0.15';
-export const END_PORTS = [9_001, 9_002];
+export const POD_ENDPOINTS = Array.from({ length: 5 }, (_, i) => `10.200.0.${10 + i}`);
+export const HOST_ENDPOINT = '10.200.0.15';
+export const ENDPOINT_PORTS = [9_001, 9_002];
 const RANGES = ['192.0.2.0/24', '192.0.2.64/26', '10.200.0.0/16', '203.0.113.0/24'];
 
 export function generatedCluster(random: Random): GeneratedCluster {
@@ -65,7 +65,7 @@ export function generatedCluster(random: Random): GeneratedCluster {
   const some = <T>(list: readonly T[], chance: number) => list.filter(() => isSo(chance));
   const hinted = isSo(0.3);
 
-  const endpoint = (number: number): GeneratedEnd => ({
+  const endpoint = (number: number): GeneratedEndpoint => ({
     addresses: [`10.200.0.${10 + number}`],
     ...(isSo(0.9) && { nodeName: oneOf(['a', 'b']) }),
     conditions: oneOf([

@@ -1,7 +1,14 @@
 /** The slow models of Services and of NetworkPolicies together: a policy judges a connection by the end that it is led to, never by the Service's address. */
 import type { Attempt, PolicyCluster } from '../../model/policy-cluster.js';
 import { mayConnect } from '../../model/policy-model.js';
-import { END_PORTS, type GeneratedCluster, MACHINE_END, OUTSIDER, POD, POD_ENDS } from './generated-services.js';
+import {
+  ENDPOINT_PORTS,
+  type GeneratedCluster,
+  HOST_ENDPOINT,
+  OUTSIDER,
+  POD,
+  POD_ENDPOINTS,
+} from './generated-services.js';
 import { expected, type Question, questionsOf } from './slow-model.js';
 
 /** The ends that a connection may be led to, such as `10.200.0.10:9001`, by what policies do with it there. */
@@ -19,15 +26,17 @@ interface GuardedQuestion {
 const SOURCES = { inside: POD, outside: OUTSIDER };
 
 /** Each has one end, so these have one right answer, whatever end a Service would pick. */
-const STRAIGHT: readonly Question[] = END_PORTS.flatMap((port): Question[] => [
-  ...[...POD_ENDS, MACHINE_END, OUTSIDER].map((address): Question => ({ address, port, from: 'inside', source: POD })),
-  ...POD_ENDS.map((address): Question => ({ address, port, from: 'outside', source: OUTSIDER })),
+const STRAIGHT: readonly Question[] = ENDPOINT_PORTS.flatMap((port): Question[] => [
+  ...[...POD_ENDPOINTS, HOST_ENDPOINT, OUTSIDER].map(
+    (address): Question => ({ address, port, from: 'inside', source: POD }),
+  ),
+  ...POD_ENDPOINTS.map((address): Question => ({ address, port, from: 'outside', source: OUTSIDER })),
 ]);
 
 /** Undefined where no policy has a say: the way from a pod to its own machine is always open. */
 export function attemptOf({ pods }: PolicyCluster, source: string, end: string): Attempt | undefined {
   const [address = '', port] = end.split(':');
-  if (address === MACHINE_END) return undefined;
+  if (address === HOST_ENDPOINT) return undefined;
   const sideAt = (place: string) => pods.find((pod) => pod.address === place) ?? { address: place };
   return { from: sideAt(source), to: sideAt(address), target: { protocol: 'TCP', port: Number(port) } };
 }

@@ -6,15 +6,15 @@ import { findExecutable } from '../../../node-agent/network/executables.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
 import type { PolicyCluster } from '../../model/policy-cluster.js';
 import {
-  END_PORTS,
+  ENDPOINT_PORTS,
   EXTERNAL_ADDRESS,
-  MACHINE_END,
+  HOST_ENDPOINT,
   NODE_ADDRESS,
   OUTSIDER,
   POD,
-  POD_ENDS,
+  POD_ENDPOINTS,
 } from './generated-services.js';
-import type { Order } from './peer.js';
+import type { PeerCommand } from './peer.js';
 import { productPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';
 
@@ -50,7 +50,7 @@ class Peer {
     return this.#process.pid!;
   }
 
-  tell<T>(order: Order): Promise<T> {
+  tell<T>(order: PeerCommand): Promise<T> {
     const id = ++this.#last;
     this.#process.stdin!.write(`${JSON.stringify({ id, order })}\n`);
     return new Promise<T>((resolve, reject) => {
@@ -92,7 +92,7 @@ export class KernelNode {
     await Promise.all([inside, outside, this.#ends].map((peer) => peer.tell({ do: 'ip', lines: ['link set lo up'] })));
     const lines = [
       'link set lo up',
-      `addr add ${MACHINE_END}/32 dev lo`,
+      `addr add ${HOST_ENDPOINT}/32 dev lo`,
       `link add name ends type veth peer name eth0 netns ${this.#ends.pid}`,
       'addr add 10.200.0.1/24 dev ends',
       'link set ends up',
@@ -110,11 +110,11 @@ export class KernelNode {
     await this.#node.tell({ do: 'ip', lines: withBoth(lines) });
     await outside.tell({ do: 'ip', lines: withBoth(client([OUTSIDER], NODE_ADDRESS)) });
     await inside.tell({ do: 'ip', lines: withBoth(client([POD], '10.200.1.1')) });
-    await this.#ends.tell({ do: 'ip', lines: withBoth(client(POD_ENDS, '10.200.0.1')) });
+    await this.#ends.tell({ do: 'ip', lines: withBoth(client(POD_ENDPOINTS, '10.200.0.1')) });
     await this.#node.tell({ do: 'forward' });
-    await this.#node.tell({ do: 'listen', addresses: [MACHINE_END], ports: END_PORTS });
-    await this.#ends.tell({ do: 'listen', addresses: POD_ENDS, ports: END_PORTS });
-    await outside.tell({ do: 'listen', addresses: [], ports: END_PORTS });
+    await this.#node.tell({ do: 'listen', addresses: [HOST_ENDPOINT], ports: ENDPOINT_PORTS });
+    await this.#ends.tell({ do: 'listen', addresses: POD_ENDPOINTS, ports: ENDPOINT_PORTS });
+    await outside.tell({ do: 'listen', addresses: [], ports: ENDPOINT_PORTS });
   }
 
   load(fronts: readonly Frontend[]): Promise<void> {

@@ -10,14 +10,14 @@ import { NftServiceRules } from '../../../node-agent/network/services/nft-servic
 import type { PodNetworkConfig, RuleTableConfig } from '../../../node-agent/network/services/rule-table.js';
 import type { ServiceDriver } from '../../../node-agent/network/services/service-driver.js';
 import type { ServiceRules } from '../../../node-agent/network/services/service-rules.js';
-import { endStaleFlows } from '../../../node-agent/network/services/stale-flows.js';
+import { deleteStaleFlows } from '../../../node-agent/network/services/stale-flows.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { ManualClock } from '../manual-clock.js';
 import type { ProductPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';
 
-export type Order =
+export type PeerCommand =
   | { readonly do: 'ip'; readonly lines: readonly string[] }
   | { readonly do: 'forward' }
   | ({ readonly do: 'guard' } & ProductPolicies)
@@ -61,7 +61,7 @@ async function guard({ items, held }: ProductPolicies): Promise<void> {
   keysBefore = keys;
 }
 
-async function obey(order: Order): Promise<unknown> {
+async function obey(order: PeerCommand): Promise<unknown> {
   switch (order.do) {
     case 'ip':
       return runExecutable('ip', ['-batch', '-'], `${order.lines.join('\n')}\n`);
@@ -74,7 +74,7 @@ async function obey(order: Order): Promise<unknown> {
     case 'load':
       return (await rules()).load(order.fronts);
     case 'end flows':
-      return endStaleFlows(order.fronts, order.left);
+      return deleteStaleFlows(order.fronts, order.left);
     case 'dial':
       return dial(order);
     case 'ask by UDP':
@@ -103,7 +103,7 @@ async function listen(addresses: readonly string[], ports: readonly number[]): P
   }
 }
 
-function dial({ address: host, port, waitMs, from: localPort }: Extract<Order, { do: 'dial' }>): Promise<string> {
+function dial({ address: host, port, waitMs, from: localPort }: Extract<PeerCommand, { do: 'dial' }>): Promise<string> {
   return new Promise((resolve) => {
     const socket = net.connect({ host, port, localPort });
     const timer = setTimeout(() => end('dropped'), waitMs);
@@ -131,7 +131,7 @@ async function askByUdp(address: string, port: number, from: number): Promise<st
 
 createInterface(process.stdin)
   .on('line', (line) => {
-    const { id, order } = JSON.parse(line) as { id: number; order: Order };
+    const { id, order } = JSON.parse(line) as { id: number; order: PeerCommand };
     const say = (answer: object) => process.stdout.write(`${JSON.stringify({ id, ...answer })}\n`);
     obey(order).then(
       (said) => say({ said }),

@@ -5,7 +5,7 @@ import { FrontendClaims } from '../../../networking/services/frontend-claims.js'
 import { type Frontend, frontendsOf } from '../../../networking/services/frontends.js';
 import { type GeneratedCluster, NODE_ADDRESS } from './generated-services.js';
 
-export function productFronts({ services, slices, zone }: GeneratedCluster): readonly Frontend[] {
+export function productFrontends({ services, slices, zone }: GeneratedCluster): readonly Frontend[] {
   const claims = new FrontendClaims();
   const place = { node: 'a', zone: zone || undefined, addresses: [NODE_ADDRESS] };
   const ends = slices.map((slice, i) =>

@@ -2,7 +2,7 @@
  * What Kubernetes promises of one connection, read off the stored objects each time anew: no fronts, no maps, nothing that the product has. Written after the API's documentation of
  * Services and after kube-proxy, whose words are in the comments.
  */
-import type { GeneratedCluster, GeneratedEnd, GeneratedService } from './generated-services.js';
+import type { GeneratedCluster, GeneratedEndpoint, GeneratedService } from './generated-services.js';
 import { EXTERNAL_ADDRESS, NODE_ADDRESS } from './generated-services.js';
 
 export interface Question {
@@ -62,9 +62,9 @@ function answer(
   const ends = listed.filter(
     (one) => !isEnding(one) || !listed.some((other) => isSame(one, other) && !isEnding(other)),
   );
-  const isReady = ({ conditions }: GeneratedEnd) => conditions.ready !== false;
+  const isReady = ({ conditions }: GeneratedEndpoint) => conditions.ready !== false;
   // "serving terminating endpoints are used if there are no ready ones"
-  const isLastResort = ({ conditions }: GeneratedEnd) =>
+  const isLastResort = ({ conditions }: GeneratedEndpoint) =>
     conditions.terminating === true && conditions.serving !== false;
   const policy =
     way === 'cluster' ? spec.internalTrafficPolicy : from === 'inside' ? 'Cluster' : spec.externalTrafficPolicy;
@@ -77,7 +77,7 @@ function answer(
 }
 
 /** "If every ready endpoint has a hint, and one is for this node (or zone), those are used." */
-function preferred<T extends { readonly end: GeneratedEnd }>(ready: readonly T[], zone: string): readonly T[] {
+function preferred<T extends { readonly end: GeneratedEndpoint }>(ready: readonly T[], zone: string): readonly T[] {
   const namesOf = ({ end }: T, field: 'forNodes' | 'forZones') => (end.hints?.[field] ?? []).map(({ name }) => name);
   for (const [field, own] of [
     ['forNodes', 'a'],

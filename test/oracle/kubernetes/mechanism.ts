@@ -1,5 +1,5 @@
 /** What both we and Kubernetes' own code can be asked. */
-import { picksOf } from '../../harness/any-fields.js';
+import { seededPick } from '../../harness/any-fields.js';
 
 /** A whole number below its argument. */
 export type Pick = (below: number) => number;
@@ -27,7 +27,7 @@ export function someOf<T>(pick: Pick, choices: readonly T[]): T[] {
 
 /** Differs between mechanisms, and between neighbours. */
 export const picksFor = (number: number, name: string): Pick =>
-  picksOf(Math.imul(number + 1, 0x9e3779b1) ^ name.length);
+  seededPick(Math.imul(number + 1, 0x9e3779b1) ^ name.length);
 
 /** JSON with sorted keys, as Go writes maps. */
 export function sortedJson(value: unknown): string {

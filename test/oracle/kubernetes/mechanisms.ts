@@ -10,7 +10,7 @@ import { manifestFiles } from './questions/manifest-files.js';
 import { correctedStarts, environments, variableFiles } from './questions/node-environment.js';
 import { podHostnames, resolverFiles } from './questions/node-files.js';
 import { oomScores, preemptedPods } from './questions/node-preemption.js';
-import { podLives } from './questions/pod-syncs.js';
+import { podSyncs } from './questions/pod-syncs.js';
 import { containerMounts } from './questions/node-mounts.js';
 import { hostsFiles, serviceVariables } from './questions/node-names.js';
 import { podShares, podStatuses } from './questions/node-pods.js';
@@ -46,7 +46,7 @@ export const mechanisms: readonly Mechanism<any>[] = [
   probeCommands,
   podShares,
   podStatuses,
-  podLives,
+  podSyncs,
   serviceVariables,
   hostsFiles,
   resolverFiles,

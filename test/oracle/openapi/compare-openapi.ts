@@ -6,12 +6,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { openApiDocument } from '../../../schemas/openapi/documents.js';
-import { detailsOf, outlineOf, recorded, stablePart } from './outline.js';
+import { detailsOf, outlineOf, recorded, stableSubset } from './outline.js';
 
 const [task, file] = process.argv.slice(2);
 if (!file || (task !== 'compare' && task !== 'record'))
   throw new Error('usage: compare-openapi compare|record SWAGGER');
-const kubernetes = stablePart(JSON.parse(readFileSync(file, 'utf8')));
+const kubernetes = stableSubset(JSON.parse(readFileSync(file, 'utf8')));
 if (task === 'record') writeFileSync(recorded, `${outlineOf(kubernetes).join('\n')}\n`);
 else compare();
 

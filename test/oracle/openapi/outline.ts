@@ -68,7 +68,7 @@ export function outlineOf(document: Json): string[] {
 }
 
 /** Without versions that are not served unless somebody asks for them, and without the files of the server's machine. */
-export function stablePart(document: Json): Json {
+export function stableSubset(document: Json): Json {
   const paths = Object.entries<Json>(document['paths']).filter(
     ([url]) => !/\/v\d+(alpha|beta)\d+\/|^\/logs\//.test(url) && hasStable(url, Object.keys(document['paths'])),
   );

@@ -1,7 +1,7 @@
 /** Rules of the fence that are taken out one at a time; the lives of keepers must notice, and `npm run check:store` can try them on real servers. In the form of mutations.ts, whose hook applies them. */
 import type { Mutation } from '../mutations.js';
 
-export const keeperMutations: readonly Mutation[] = [
+export const failoverMutations: readonly Mutation[] = [
   {
     name: 'a machine answers before its store has left the old master',
     module: 'fleet/failover/next-step.js',

@@ -2,7 +2,7 @@
 import type { SeedReport } from '../simulation-kinds.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';
-import { type Fleet, SimControlMachine } from './sim-control-plane-node.js';
+import { type Fleet, SimControlPlaneNode } from './sim-control-plane-node.js';
 import { SimNet } from './sim-net.js';
 import { SimVoter } from './sim-voter.js';
 import { Acknowledged, StoreClient } from './store-client.js';
@@ -14,7 +14,7 @@ const CALM_MAX_MS = 20_000;
 const COMMITS_MIN = 150;
 const FAULTS_MIN = 5;
 
-export async function runKeeperLife(seed: number): Promise<SeedReport> {
+export async function runFailoverSimulation(seed: number): Promise<SeedReport> {
   const world = new World(seed);
   const onUnhandled = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
   process.on('unhandledRejection', onUnhandled);
@@ -26,7 +26,7 @@ export async function runKeeperLife(seed: number): Promise<SeedReport> {
 }
 
 class KeeperLifeRun {
-  readonly #machines = new Map<string, SimControlMachine>();
+  readonly #machines = new Map<string, SimControlPlaneNode>();
   readonly #net: SimNet;
   readonly #voter: SimVoter;
   readonly #acknowledged = new Acknowledged();
@@ -38,7 +38,7 @@ class KeeperLifeRun {
   constructor(private readonly world: World) {
     const fleet: Fleet = { names: NAMES, machines: this.#machines };
     this.#net = new SimNet(world);
-    for (const name of NAMES) this.#machines.set(name, new SimControlMachine(name, world, this.#net, fleet));
+    for (const name of NAMES) this.#machines.set(name, new SimControlPlaneNode(name, world, this.#net, fleet));
     this.#voter = new SimVoter(world, this.#net, NAMES, (name) => !this.#machines.get(name)!.isDown);
     this.#chance = world.random('keeper story');
     this.#clients = ['outside', 'outside too', ...NAMES].map(
@@ -144,7 +144,7 @@ class KeeperLifeRun {
     });
   }
 
-  #die(machine: SimControlMachine): () => void {
+  #die(machine: SimControlPlaneNode): () => void {
     machine.killRedis();
     machine.killKeeper();
     machine.isDown = true;
@@ -158,7 +158,7 @@ class KeeperLifeRun {
   }
 
   /** It wakes in any order. */
-  #freeze(machine: SimControlMachine, isWhole: boolean): () => void {
+  #freeze(machine: SimControlPlaneNode, isWhole: boolean): () => void {
     const lives = [machine.redis?.life, machine.keeper];
     for (const life of lives) life?.freeze();
     if (isWhole) machine.isDown = true;
@@ -170,7 +170,7 @@ class KeeperLifeRun {
   }
 
   /** Between the vote for its addresses and their renewal. */
-  #freezeAtVote(machine: SimControlMachine): () => void {
+  #freezeAtVote(machine: SimControlPlaneNode): () => void {
     let wake = () => {};
     this.#voter.onVote = (name) => {
       if (name !== machine.name) return;

@@ -3,7 +3,7 @@ import type { VirtualIps } from '../../../fleet/failover/virtual-ips.js';
 import { FailoverManager } from '../../../fleet/failover/failover-manager.js';
 import { ServerGoneError, type StoreServer } from '../../../fleet/failover/store-server.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import type { SimNet } from './sim-net.js';
 import { type Disk, SimRedis } from './sim-redis.js';
@@ -11,16 +11,16 @@ import type { SimVoter } from './sim-voter.js';
 
 export interface Fleet {
   readonly names: readonly string[];
-  readonly machines: ReadonlyMap<string, SimControlMachine>;
+  readonly machines: ReadonlyMap<string, SimControlPlaneNode>;
 }
 
 const ANSWER_MAX_MS = 300;
 const CALL_MAX_MS = 2;
 
-export class SimControlMachine {
+export class SimControlPlaneNode {
   readonly disk: Disk = { entries: [] };
   redis: SimRedis | undefined;
-  keeper: Life | undefined;
+  keeper: SimProcess | undefined;
   /** Its voter, too, is dead or frozen. */
   isDown = false;
 
@@ -67,7 +67,7 @@ export class SimControlMachine {
   }
 
   /** What was asked first is done first, also if Redis wakes only later. */
-  #server(life: Life): StoreServer {
+  #server(life: SimProcess): StoreServer {
     const random = this.world.random(`server of ${life.name} ${this.world.steps}`);
     let lastMs = 0;
     const ask = <T>(act: (redis: SimRedis) => T): Promise<T> =>
@@ -98,7 +98,7 @@ export class SimControlMachine {
     };
   }
 
-  #addresses(life: Life): VirtualIps {
+  #addresses(life: SimProcess): VirtualIps {
     const random = this.world.random(`addresses of ${life.name} ${this.world.steps}`);
     const kernel = <T>(act: () => T): Promise<T> =>
       new Promise((resolve) => {

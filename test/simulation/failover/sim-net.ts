@@ -1,6 +1,6 @@
 /** What connects machines, and the addresses that they have: a kernel takes one back by itself, also while everything else of its machine is frozen or dead. */
 import { failoverTimings, ownerExpiryMs } from '../../../fleet/failover/failover-timings.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 
@@ -26,7 +26,7 @@ export class SimNet {
   }
 
   /** Done at the other end, if the way is open and somebody lives there; later if that one is frozen. */
-  send(from: string, to: string, receiver: Life, fn: () => void): void {
+  send(from: string, to: string, receiver: SimProcess, fn: () => void): void {
     if (this.isLinked(from, to)) receiver.clock.after(this.#random.next() * DELAY_MAX_MS, fn);
   }
 

@@ -2,7 +2,7 @@
 import { NOWHERE } from '../../../fleet/failover/nowhere.js';
 import type { StoreServerState } from '../../../fleet/failover/store-server.js';
 import type { TermMarker } from '../../../fleet/failover/view.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { SimNet } from './sim-net.js';
 
@@ -47,7 +47,7 @@ export class SimRedis {
 
   constructor(
     readonly name: string,
-    readonly life: Life,
+    readonly life: SimProcess,
     private readonly disk: Disk,
     private readonly net: SimNet,
     private readonly random: SeededRandom,

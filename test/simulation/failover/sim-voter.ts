@@ -1,7 +1,7 @@
 /** The view as most machines agree on it: one value, read and swapped at one moment, or no answer at all. */
 import type { ReadView, ViewRegister } from '../../../fleet/failover/view-register.js';
 import type { FleetView } from '../../../fleet/failover/view.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import type { SimNet } from './sim-net.js';
 
@@ -33,7 +33,7 @@ export class SimVoter {
     this.#leaderlessUntilMs = this.world.elapsedMs + ms;
   }
 
-  of(machine: string, life: Life): ViewRegister {
+  of(machine: string, life: SimProcess): ViewRegister {
     return {
       read: () => this.#ask(machine, life, (): ReadView => ({ view: this.#view, version: String(this.#version) })),
       swap: (version, view) =>
@@ -53,7 +53,7 @@ export class SimVoter {
   }
 
   /** What is asked may be done though no answer comes. */
-  #ask<T>(machine: string, life: Life, act: () => T): Promise<T> {
+  #ask<T>(machine: string, life: SimProcess, act: () => T): Promise<T> {
     const { nature } = this.world;
     const chance = this.world.random(`${machine} asks ${this.world.steps}`);
     return new Promise((resolve, reject) => {

@@ -1,5 +1,5 @@
 /** Writes and reads at the store's address from one place for as long as it is let, and remembers what was acknowledged. */
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { Fleet } from './sim-control-plane-node.js';
@@ -20,7 +20,7 @@ export class Acknowledged {
 }
 
 export class StoreClient {
-  readonly #life: Life;
+  readonly #life: SimProcess;
   readonly #random: SeededRandom;
 
   constructor(

@@ -1,10 +1,10 @@
 /** What happens to processes: one accident at a time, by chance or at a named moment of the protocol, and scenes in which one thing goes wrong for long. */
 import type { Phase } from '../hosts/host-faults.js';
 import { hostNameOf } from '../hosts/host-faults.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { FullFault, FullPhase } from './full-faults.js';
-import { freezeLife, type FullHost } from './full-host.js';
+import { freezeProcess, type FullHost } from './full-host.js';
 import type { FullMachine } from './full-machine.js';
 import type { FullWorld } from './full-world.js';
 
@@ -105,7 +105,7 @@ export class Accidents {
     this.cluster.faults.count(fault, phase, where);
   }
 
-  #onPhase(life: Life, phase: Phase): void {
+  #onPhase(life: SimProcess, phase: Phase): void {
     const host = this.cluster.hosts.get(hostNameOf(life));
     if (host?.life === life) this.#strike(host, phase as FullPhase);
   }
@@ -153,7 +153,7 @@ export class Accidents {
   #agentFreeze(machine: FullMachine): void {
     if (!machine.agentLife) return;
     this.#count('agent freeze', machine.name);
-    freezeLife(machine.agentLife, this.#chance.next() * 12_000);
+    freezeProcess(machine.agentLife, this.#chance.next() * 12_000);
   }
 
   #gatewayCrash(): void {

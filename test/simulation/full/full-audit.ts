@@ -3,7 +3,7 @@ import type { LogEntry } from '../../../runtime/snapshots/snapshot-store.js';
 import type { KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
 import { BatchAudit } from '../batch-audit.js';
 import { type AuditMark, HostAudit } from '../hosts/host-audit.js';
-import { PlaceAudit } from '../pod-identity-audit.js';
+import { PodIdentityAudit } from '../pod-identity-audit.js';
 import { cpuMillisOf, isFinishedPod, memoryBytesOf, type Room, roomOf } from '../pod-room.js';
 import { QuotaAudit } from '../quota-audit.js';
 import type { World } from '../world/world.js';
@@ -36,7 +36,7 @@ const REACHABLE_MS = 9_000;
 export class FullAudit extends HostAudit {
   readonly history = new FullHistory();
   readonly batch: BatchAudit;
-  readonly places: PlaceAudit;
+  readonly places: PodIdentityAudit;
   readonly #quotas: QuotaAudit;
   readonly counts = new Map<string, number>();
   /** Binds that a lost tail took away, by uid. */
@@ -54,7 +54,10 @@ export class FullAudit extends HostAudit {
     super(theWorld);
     this.batch = new BatchAudit(theWorld);
     this.#quotas = new QuotaAudit(theWorld, (type) => this.history.current(type));
-    this.places = new PlaceAudit(theWorld, (key) => this.history.current('pods').get(key)?.object as Pod | undefined);
+    this.places = new PodIdentityAudit(
+      theWorld,
+      (key) => this.history.current('pods').get(key)?.object as Pod | undefined,
+    );
   }
 
   override durable(type: string, entries: readonly LogEntry[]): void {

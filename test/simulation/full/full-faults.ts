@@ -3,7 +3,7 @@ import { changesSubject } from '../../../bus/subjects.js';
 import type { BatchOutcome } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 
@@ -107,11 +107,11 @@ export class FullFaults extends HostFaults implements LinkFaults {
     return to !== 'store' && (this.isOffBus(from) || this.isOffBus(to));
   }
 
-  isConnected(_life: Life): boolean {
+  isConnected(_life: SimProcess): boolean {
     return !this.isBusAway;
   }
 
-  override hearsItself(life: Life): boolean {
+  override hearsItself(life: SimProcess): boolean {
     return !this.isOffBus(hostNameOf(life));
   }
 
@@ -127,7 +127,7 @@ export class FullFaults extends HostFaults implements LinkFaults {
     return this.isQuiet ? { kind: 'flushed', afterMs: this.#dice.next() } : super.fateOf();
   }
 
-  override arrivalsMs(from: Life, to: Life, told?: string): readonly number[] {
+  override arrivalsMs(from: SimProcess, to: SimProcess, told?: string): readonly number[] {
     const random = this.#dice;
     const quickMs = 0.1 + random.next();
     const [sender, receiver] = [hostNameOf(from), hostNameOf(to)];

@@ -13,7 +13,7 @@ import { createContainer } from '../../../server/wiring/wiring.js';
 import type { Answer } from '../api-client.js';
 import type { StoreServer } from '../hosts/store-server.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { CA, portsOf } from './full-host.js';
 import { responseObject } from '../response-object.js';
@@ -22,7 +22,7 @@ const ADMIN = { name: 'kubernetes-admin', groups: ['system:masters', 'system:aut
 const RETRY_MS = 1_000;
 
 export class FullGateway {
-  #life: Life | undefined;
+  #life: SimProcess | undefined;
   #lives = 0;
   #core: GatewayCore | undefined;
 
@@ -46,7 +46,7 @@ export class FullGateway {
     void this.#run(life);
   }
 
-  async #run(life: Life): Promise<void> {
+  async #run(life: SimProcess): Promise<void> {
     const ports = portsOf(life, this.bus, this.server);
     const container = createContainer(ports, readerSharing(ports));
     await container.resolve(CrdWatcher).start();

@@ -7,20 +7,20 @@ import type { RunningHost } from '../../../runtime/host/start-host.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
 import { ControllerRunners } from '../../../server/wiring/controller-runners.js';
 import { createContainer } from '../../../server/wiring/wiring.js';
-import { authority } from '../../harness/certificate-request.js';
+import { inertCa } from '../../harness/certificate-request.js';
 import { frontProxy } from '../../harness/remote-servers.js';
 import { judged } from '../controller-judge.js';
 import type { StoreServer } from '../hosts/store-server.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { notice, type Noticed } from './reservations.js';
 
 export const CA = 'simulated';
 
 export class FullHost {
-  #life: Life | undefined;
+  #life: SimProcess | undefined;
   #lives = 0;
   #host: ClusterHost | undefined;
 
@@ -32,7 +32,7 @@ export class FullHost {
     private readonly onNoticed: (host: FullHost, what: Noticed) => void,
   ) {}
 
-  get life(): Life | undefined {
+  get life(): SimProcess | undefined {
     return this.#life?.isAlive ? this.#life : undefined;
   }
 
@@ -57,7 +57,7 @@ export class FullHost {
       .start(sharing, {
         caCertificatePem: CA,
         tokens,
-        csrSigner: authority,
+        csrSigner: inertCa,
         frontProxy,
       })
       .then(
@@ -75,7 +75,7 @@ export class FullHost {
   }
 
   freeze(forMs: number): void {
-    freezeLife(this.life, forMs);
+    freezeProcess(this.life, forMs);
   }
 }
 
@@ -88,7 +88,7 @@ function judgeControllers(container: DependencyContainer, world: World): void {
 }
 
 /** For a while; repeatable. */
-export function freezeLife(life: Life | undefined, forMs: number): void {
+export function freezeProcess(life: SimProcess | undefined, forMs: number): void {
   if (!life || life.isFrozen) return;
   const { world } = life;
   life.freeze();
@@ -99,7 +99,7 @@ export function freezeLife(life: Life | undefined, forMs: number): void {
   });
 }
 
-export function portsOf(life: Life, bus: FaultyBus, server: StoreServer): WiringPorts {
+export function portsOf(life: SimProcess, bus: FaultyBus, server: StoreServer): WiringPorts {
   const { clock, turn, world, name } = life;
   const random = world.random(`${name} chance`);
   return {

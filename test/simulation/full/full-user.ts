@@ -6,7 +6,7 @@ import { JobUser } from '../job-user.js';
 import { QuotaUser } from '../quota-user.js';
 import { ScalerUser } from '../scaler-user.js';
 import { SetUser } from '../set-user.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { FullAudit } from './full-audit.js';
@@ -19,7 +19,7 @@ const DEPLOYMENT_NAMES = ['web', 'api', 'worker'];
 
 export class FullUser {
   readonly #random: SeededRandom;
-  readonly #life: Life;
+  readonly #life: SimProcess;
   readonly #sizes: readonly number[];
   readonly #actions: readonly (readonly [weight: number, act: () => Promise<void>])[] = [
     [8, () => this.createDeployment()],

@@ -7,7 +7,7 @@ import { actorTypes } from '../../../server/wiring/cluster-actors.js';
 import type { Phase } from '../hosts/host-faults.js';
 import { StoreServer } from '../hosts/store-server.js';
 import { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import { FullAudit } from './full-audit.js';
@@ -35,7 +35,7 @@ export class FullWorld {
   readonly hosts = new Map<string, FullHost>();
   readonly gateways: readonly FullGateway[];
   readonly machines = new Map<string, FullMachine>();
-  onPhase: (life: Life, phase: Phase) => void = () => {};
+  onPhase: (life: SimProcess, phase: Phase) => void = () => {};
   onAwarded: (host: FullHost) => void = () => {};
   onBound: (key: string) => void = () => {};
 

@@ -8,7 +8,7 @@ import { FullUser } from './full-user.js';
 import { FullWorld } from './full-world.js';
 import { rivalControllers } from './rival-controllers.js';
 
-export interface FullLifeReport {
+export interface FullSimulationReport {
   readonly seed: number;
   readonly commits: number;
   /** Also what the life has met: binds, re-binds, taints, lies … */
@@ -45,7 +45,7 @@ const CLOCK_LOOK_MS = 60_000;
 const COMMITS_MIN = 200;
 const FAULTS_MIN = 5;
 
-export async function runFullLife(seed: number): Promise<FullLifeReport> {
+export async function runFullSimulation(seed: number): Promise<FullSimulationReport> {
   const world = new World(seed);
   const onUnhandled = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
   process.on('unhandledRejection', onUnhandled);
@@ -79,7 +79,7 @@ class FullLifeRun {
     this.#forger = new Forger(world, cluster.bus, cluster.audit);
   }
 
-  async run(): Promise<FullLifeReport> {
+  async run(): Promise<FullSimulationReport> {
     const { world } = this;
     this.#story().then(
       () => {
@@ -249,7 +249,7 @@ class FullLifeRun {
     }
   }
 
-  #report(): FullLifeReport {
+  #report(): FullSimulationReport {
     const { seed, steps, elapsedMs, failure, trace } = this.world;
     const { audit, faults } = this.#cluster;
     return {

@@ -8,14 +8,14 @@ const STORM_MS = 25_000;
 const CALM_MS = 40_000;
 const USERS = 3;
 
-export interface ToyLifeReport {
+export interface ToySimulationReport {
   readonly failure: Error | undefined;
   readonly lastLines: readonly string[];
   /** Toys that were acknowledged. */
   readonly made: number;
 }
 
-export async function runToyLife(seed: number): Promise<ToyLifeReport> {
+export async function runToySimulation(seed: number): Promise<ToySimulationReport> {
   const world = new World(seed);
   const cluster = new FullWorld(world, { hosts: 3, gateways: 2, machines: 0 });
   const users = Array.from({ length: USERS }, (_, i) => new ToyUser(`child${i + 1}`, cluster));

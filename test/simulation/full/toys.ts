@@ -1,6 +1,6 @@
 /** A custom type that users define, fill and drop again by any gateway. */
 import { sleep } from '../../../runtime/process/clock.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { FullAudit } from './full-audit.js';
 import type { FullWorld } from './full-world.js';
@@ -26,7 +26,7 @@ const aToy = (name: string) => ({ apiVersion: 'example.com/v1', kind: 'Toy', met
 
 export class ToyUser {
   readonly #random: SeededRandom;
-  readonly #life: Life;
+  readonly #life: SimProcess;
   /** Toys that were acknowledged to this user. */
   made = 0;
 

@@ -1,6 +1,6 @@
 /** What may go wrong for hosts, how often, and where in the protocol it has: all from the seed. */
 import type { BatchOutcome, StoreFaults, StoreOperation } from '../../../runtime/snapshots/store-faults.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
@@ -91,7 +91,7 @@ export class HostFaults implements StoreFaults, LinkFaults {
     return this.isStorm && (this.#cutUntilMs.get(`${from}>${to}`) ?? 0) > this.world.elapsedMs;
   }
 
-  arrivalsMs(from: Life, to: Life, told?: string): readonly number[] {
+  arrivalsMs(from: SimProcess, to: SimProcess, told?: string): readonly number[] {
     const random = this.#random;
     const quickMs = 0.1 + random.next();
     if (!this.isStorm) return [quickMs];
@@ -120,7 +120,7 @@ export class HostFaults implements StoreFaults, LinkFaults {
     return false;
   }
 
-  hearsItself(life: Life): boolean {
+  hearsItself(life: SimProcess): boolean {
     const name = hostNameOf(life);
     return !this.isCut(name, BUS) && !this.isCut(BUS, name);
   }
@@ -165,4 +165,4 @@ export class HostFaults implements StoreFaults, LinkFaults {
 }
 
 /** `host-1#3` is the third life of `host-1`. */
-export const hostNameOf = (life: Life): string => life.name.split('#')[0]!;
+export const hostNameOf = (life: SimProcess): string => life.name.split('#')[0]!;

@@ -10,7 +10,7 @@ import { kindByType } from '../../../schemas/kind-registry.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { TYPES } from './sim-host.js';
 import type { StoreServer } from './store-server.js';
@@ -30,7 +30,7 @@ export class HostGateway {
   readonly #core: GatewayCore;
 
   constructor(
-    readonly life: Life,
+    readonly life: SimProcess,
     private readonly world: World,
     bus: FaultyBus,
     private readonly server: StoreServer,

@@ -6,7 +6,7 @@ import type { Written } from '../../../schemas/messages/resource.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { StoredObject } from '../../../schemas/meta/stored-object.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import { type HostAudit, type KeyState, opOf } from './host-audit.js';
@@ -28,7 +28,7 @@ interface Operation {
 }
 
 export class HostUser {
-  readonly #life: Life;
+  readonly #life: SimProcess;
   readonly #directory: BusDirectory;
   readonly #random: SeededRandom;
   /** Asks that were refused: they must never have happened. */

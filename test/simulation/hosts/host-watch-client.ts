@@ -6,7 +6,7 @@ import type { ResponseSink } from '../../../gateway/api-request.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { HostAudit } from './host-audit.js';
@@ -22,7 +22,7 @@ export class HostWatchClient {
   events = 0;
   expired = 0;
   readonly #random: SeededRandom;
-  readonly #life: Life;
+  readonly #life: SimProcess;
   /** Everything up to here was seen; empty: it lists next. */
   #seen = '';
 

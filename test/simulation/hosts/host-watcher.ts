@@ -3,7 +3,7 @@ import { sleep } from '../../../runtime/process/clock.js';
 import type { ChangeEvent } from '../../../runtime/views/change.js';
 import type { TypeCaches } from '../../../runtime/views/type-caches.js';
 import { encodeResourceVersion } from '../../../schemas/meta/resource-version.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import type { HostAudit } from './host-audit.js';
 import type { ListCheck } from './list-check.js';
@@ -17,7 +17,7 @@ export class HostWatcher {
   reloads = 0;
 
   constructor(
-    private readonly life: Life,
+    private readonly life: SimProcess,
     private readonly world: World,
     private readonly audit: HostAudit,
     caches: TypeCaches,

@@ -3,7 +3,7 @@ import { feed } from '../../../schemas/limits.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
 import { slotOf, slotsOf } from '../../../runtime/snapshots/slots.js';
 import { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';
 import { hostOf } from '../../../runtime/snapshots/incarnation.js';
@@ -17,7 +17,7 @@ import { ListCheck } from './list-check.js';
 import { ALL_TYPES, SimHost, TYPES } from './sim-host.js';
 import { StoreServer } from './store-server.js';
 
-export interface HostLifeReport {
+export interface HostSimulationReport {
   readonly seed: number;
   readonly commits: number;
   readonly faults: ReadonlyMap<string, number>;
@@ -56,7 +56,7 @@ const ARMED_PHASES: readonly Phase[] = [
   'raise',
 ];
 
-export async function runHostLife(seed: number): Promise<HostLifeReport> {
+export async function runHostSimulation(seed: number): Promise<HostSimulationReport> {
   const world = new World(seed);
   const onUnhandled = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
   process.on('unhandledRejection', onUnhandled);
@@ -124,7 +124,7 @@ class HostLifeRun {
     );
   }
 
-  async run(): Promise<HostLifeReport> {
+  async run(): Promise<HostSimulationReport> {
     const { world } = this;
     this.#story().then(
       () => {
@@ -204,7 +204,7 @@ class HostLifeRun {
     }
   }
 
-  #onPhase(life: Life, phase: Phase): void {
+  #onPhase(life: SimProcess, phase: Phase): void {
     const armed = this.#armed;
     const host = this.#hosts.get(hostNameOf(life));
     if (armed?.phase !== phase || host?.life !== life || (armed.host ?? host) !== host) return;
@@ -353,7 +353,7 @@ class HostLifeRun {
     });
   }
 
-  #report(): HostLifeReport {
+  #report(): HostSimulationReport {
     const { seed, steps, elapsedMs, failure, trace } = this.world;
     return {
       seed,

@@ -16,7 +16,7 @@ import { PORTS, type WiringPorts } from '../../../server/wiring/wiring-ports.js'
 import { createContainer } from '../../../server/wiring/wiring.js';
 import { loggerOf } from '../sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import type { HostAudit } from './host-audit.js';
 import { MirrorController } from './mirror-controller.js';
@@ -26,7 +26,7 @@ export const TYPES = ['configmaps', 'serviceaccounts'] as const;
 export const ALL_TYPES = [...TYPES, 'echo', 'controller-mirror'] as const;
 
 export class SimHost {
-  #life: Life | undefined;
+  #life: SimProcess | undefined;
   #lives = 0;
   running: RunningHost | undefined;
   #isLeaving = false;
@@ -39,7 +39,7 @@ export class SimHost {
     private readonly audit: HostAudit,
   ) {}
 
-  get life(): Life | undefined {
+  get life(): SimProcess | undefined {
     return this.#life?.isAlive ? this.#life : undefined;
   }
 
@@ -90,7 +90,7 @@ export class SimHost {
   }
 
   /** One actor and one controller. */
-  #hosted(container: DependencyContainer, life: Life): HostWorkloads {
+  #hosted(container: DependencyContainer, life: SimProcess): HostWorkloads {
     const { random } = container.resolve<WiringPorts>(PORTS);
     const mirror = () =>
       new MirrorController(life.name, this.world, this.audit, container.resolve(TypeCaches), () => random.next());

@@ -9,7 +9,7 @@ import {
   StoreUnavailableError,
   UnknownOutcomeError,
 } from '../../../runtime/snapshots/snapshot-store.js';
-import type { Life } from '../world/sim-process.js';
+import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { AuditMark, HostAudit } from './host-audit.js';
@@ -56,7 +56,7 @@ interface Backup {
 /** A server that another has taken over from, as some readers still see it. */
 interface PastServer {
   readonly store: SnapshotStore;
-  readonly readers: ReadonlySet<Life>;
+  readonly readers: ReadonlySet<SimProcess>;
   fromMs: number;
   untilMs: number;
 }
@@ -67,7 +67,7 @@ export class StoreServer {
   generation = 0;
   readonly #store: MemoryStore;
   readonly #random: SeededRandom;
-  readonly #life: Life;
+  readonly #life: SimProcess;
   #isAway = false;
   /** Answers of an earlier server life never come. */
   #servers = 1;
@@ -79,17 +79,17 @@ export class StoreServer {
   /** Newer than the one that was restored last: somebody may still find out that it was the wrong one. */
   #newerBackups: readonly Backup[] = [];
   #past: PastServer | undefined;
-  readonly #readers: Life[] = [];
-  readonly #pastAnswers = new Map<Life, number>();
+  readonly #readers: SimProcess[] = [];
+  readonly #pastAnswers = new Map<SimProcess, number>();
   /** The lease that each process has asked for last. */
-  readonly #newestLeases = new Map<Life, string>();
+  readonly #newestLeases = new Map<SimProcess, string>();
 
   constructor(
     private readonly world: World,
     private readonly faults: HostFaults,
     private readonly audit: HostAudit,
     /** Asked at each step of a call; may kill or freeze the host that makes it. */
-    private readonly onPhase: (life: Life, phase: Phase) => void,
+    private readonly onPhase: (life: SimProcess, phase: Phase) => void,
     /** Does whoever may raise know of every generation? Else one could come twice, which the protocol does not promise to prevent. */
     private readonly mayGoForth: () => boolean = () => false,
   ) {
@@ -182,7 +182,7 @@ export class StoreServer {
   }
 
   /** How often this reader was answered by a server that has lost its place. */
-  answersFromPast(life: Life): number {
+  answersFromPast(life: SimProcess): number {
     return this.#pastAnswers.get(life) ?? 0;
   }
 
@@ -191,7 +191,7 @@ export class StoreServer {
     return storeGeneration === this.generation && this.#raised === this.#servers;
   }
 
-  #pastOf(life: Life): PastServer | undefined {
+  #pastOf(life: SimProcess): PastServer | undefined {
     if (!this.faults.isStorm) return undefined;
     const [past, nowMs] = [this.#past, this.world.elapsedMs];
     return past?.readers.has(life) && past.fromMs <= nowMs && nowMs < past.untilMs ? past : undefined;
@@ -218,22 +218,22 @@ export class StoreServer {
   }
 
   /** Which life of the server this process is connected to; 0: none. */
-  #serverOf(life: Life): number {
+  #serverOf(life: SimProcess): number {
     return this.#pastOf(life) ? -this.#servers : this.#isAway ? 0 : this.#servers;
   }
 
-  #connection(life: Life): Connection {
+  #connection(life: SimProcess): Connection {
     return new Connection(life, this.faults, () => this.#serverOf(life), this.onPhase);
   }
 
   /** The store as a process that only reads is connected to it: for a while perhaps to a server that has lost its place. */
-  readerOf(life: Life): SnapshotStore {
+  readerOf(life: SimProcess): SnapshotStore {
     this.#readers.push(life);
     return this.storeOf(life);
   }
 
   /** The store as one host is connected to it. */
-  storeOf(life: Life): SnapshotStore {
+  storeOf(life: SimProcess): SnapshotStore {
     const connection = this.#connection(life);
     const current = () => {
       const past = this.#pastOf(life);
@@ -293,7 +293,7 @@ export class StoreServer {
     );
   }
 
-  leasesOf(life: Life): HostLeases {
+  leasesOf(life: SimProcess): HostLeases {
     const connection = this.#connection(life);
     const { leases } = this;
     return life.scoped<HostLeases>({
@@ -311,7 +311,7 @@ export class StoreServer {
   }
 
   /** A host that asks for a new lease knows that its last one has ended, and that others may have its shards. */
-  #judgeLeases(life: Life, batches: ReadonlyMap<string, readonly CommitEntry[]>): void {
+  #judgeLeases(life: SimProcess, batches: ReadonlyMap<string, readonly CommitEntry[]>): void {
     const newest = this.#newestLeases.get(life);
     for (const [type, entries] of batches)
       for (const { slot, token } of entries)
@@ -364,11 +364,11 @@ class Connection {
   #answers: Packet | undefined;
 
   constructor(
-    private readonly life: Life,
+    private readonly life: SimProcess,
     private readonly faults: HostFaults,
     /** Which life of the server answers now; 0: none. */
     private readonly server: () => number,
-    private readonly onPhase: (life: Life, phase: Phase) => void,
+    private readonly onPhase: (life: SimProcess, phase: Phase) => void,
   ) {}
 
   async call<T>(name: string, make: () => Promise<T>): Promise<T> {

@@ -17,23 +17,23 @@ import {
 import { callHandler } from '../../../bus/local-gather.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import type { Life } from './sim-process.js';
+import type { SimProcess } from './sim-process.js';
 
 export interface LinkFaults {
   /** When each copy of a message arrives; none: it is lost. `told`: the subject of one that is told to all. */
-  arrivalsMs(from: Life, to: Life, told?: string): readonly number[];
+  arrivalsMs(from: SimProcess, to: SimProcess, told?: string): readonly number[];
   /** How long a new subscription is unknown to others. */
   unseenMs(): number;
   /** False where the process knows that it has no connection: nothing is sent then. Absent: always true. */
-  isConnected?(life: Life): boolean;
+  isConnected?(life: SimProcess): boolean;
   /** Would a message to oneself come back? Absent: always. */
-  hearsItself?(life: Life): boolean;
+  hearsItself?(life: SimProcess): boolean;
 }
 
 type ConnectionListener = (isConnected: boolean) => void;
 
 interface Member<H> {
-  readonly life: Life;
+  readonly life: SimProcess;
   readonly handler: H;
   readonly pattern: string;
   readonly seenFromMs: number;
@@ -43,15 +43,15 @@ export class FaultyBus {
   readonly #servers = new Map<string, Set<Member<AskHandler>>>();
   readonly #gatherers = new Map<string, Set<Member<AskHandler>>>();
   readonly #subscribers = new Set<Member<EventHandler>>();
-  readonly #connections = new Map<ConnectionListener, Life>();
-  readonly #gaps = new Map<() => void, Life>();
+  readonly #connections = new Map<ConnectionListener, SimProcess>();
+  readonly #gaps = new Map<() => void, SimProcess>();
   /** Messages from one life to another keep their order, but for those that are very late. */
-  readonly #lastArrival = new WeakMap<Life, WeakMap<Life, number>>();
+  readonly #lastArrival = new WeakMap<SimProcess, WeakMap<SimProcess, number>>();
 
   constructor(private readonly faults: LinkFaults) {}
 
   /** The bus as one life sees it. */
-  of(life: Life): Bus {
+  of(life: SimProcess): Bus {
     const unused = () => Promise.reject(new Error('not part of this simulation'));
     return life.scoped<Bus>({
       ask: (subject, ask, options) => this.#ask(life, subject, ask, options),
@@ -76,11 +76,11 @@ export class FaultyBus {
     if (isConnected) for (const [listener, life] of Array.from(this.#gaps)) life.clock.after(0, listener);
   }
 
-  #isConnected(life: Life): boolean {
+  #isConnected(life: SimProcess): boolean {
     return this.faults.isConnected?.(life) ?? true;
   }
 
-  async #roundTrip(life: Life, budgetMs: number): Promise<void> {
+  async #roundTrip(life: SimProcess, budgetMs: number): Promise<void> {
     if (!this.#isConnected(life)) throw new NoResponderError('there is no connection');
     const hears = () => this.faults.hearsItself?.(life) ?? true;
     const heardFirst = hears();
@@ -88,13 +88,13 @@ export class FaultyBus {
     if (!heardFirst || !hears()) throw new AskTimeoutError('the echo did not come back');
   }
 
-  #serve(life: Life, subject: string, handler: AskHandler): Subscription {
+  #serve(life: SimProcess, subject: string, handler: AskHandler): Subscription {
     return this.#serveIn(this.#servers, life, subject, handler);
   }
 
   #serveIn(
     servers: Map<string, Set<Member<AskHandler>>>,
-    life: Life,
+    life: SimProcess,
     subject: string,
     handler: AskHandler,
   ): Subscription {
@@ -103,7 +103,7 @@ export class FaultyBus {
     return this.#member(members, life, subject, handler);
   }
 
-  #member<H>(members: Set<Member<H>>, life: Life, pattern: string, handler: H): Subscription {
+  #member<H>(members: Set<Member<H>>, life: SimProcess, pattern: string, handler: H): Subscription {
     const member = { life, handler, pattern, seenFromMs: life.world.elapsedMs + this.faults.unseenMs() };
     members.add(member);
     const end = () => void members.delete(member);
@@ -111,7 +111,7 @@ export class FaultyBus {
     return { end };
   }
 
-  #ask(from: Life, subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
+  #ask(from: SimProcess, subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
     const nowMs = from.world.elapsedMs;
     if (!this.#isConnected(from)) return Promise.reject(new NoResponderError('there is no connection'));
     const members = this.#servers.get(subject) ?? new Set();
@@ -139,7 +139,7 @@ export class FaultyBus {
     });
   }
 
-  #gather(from: Life, subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
+  #gather(from: SimProcess, subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     const members = [...(this.#gatherers.get(subject) ?? [])];
     const wanted = Math.min(expect, members.length);
     if (wanted === 0 || !this.#isConnected(from)) return Promise.resolve([]);
@@ -160,7 +160,7 @@ export class FaultyBus {
     });
   }
 
-  #publish(from: Life, subject: string, message: unknown): void {
+  #publish(from: SimProcess, subject: string, message: unknown): void {
     const nowMs = from.world.elapsedMs;
     for (const { life, handler, pattern, seenFromMs } of Array.from(this.#subscribers)) {
       if (!matchesSubject(pattern, subject)) continue;
@@ -169,12 +169,12 @@ export class FaultyBus {
     }
   }
 
-  #send(from: Life, to: Life, fn: () => void, told?: string): void {
+  #send(from: SimProcess, to: SimProcess, fn: () => void, told?: string): void {
     if (from === to) return void to.clock.after(0, fn);
     const nowMs = to.world.elapsedMs;
     for (const delayMs of this.faults.arrivalsMs(from, to, told)) {
       const isLate = delayMs > 100;
-      const arrivals = this.#lastArrival.get(from) ?? new WeakMap<Life, number>();
+      const arrivals = this.#lastArrival.get(from) ?? new WeakMap<SimProcess, number>();
       this.#lastArrival.set(from, arrivals);
       const atMs = isLate ? nowMs + delayMs : Math.max(nowMs + delayMs, arrivals.get(to) ?? 0);
       if (!isLate) arrivals.set(to, atMs);
@@ -183,7 +183,7 @@ export class FaultyBus {
   }
 }
 
-function listening<L>(listeners: Map<L, Life>, life: Life, listener: L): Subscription {
+function listening<L>(listeners: Map<L, SimProcess>, life: SimProcess, listener: L): Subscription {
   listeners.set(listener, life);
   const end = () => void listeners.delete(listener);
   life.onDeath(end);

@@ -13,7 +13,7 @@ import { callHandler } from '../../../bus/local-gather.js';
 import { createStreamPair } from '../../../bus/memory-stream.js';
 import type { BusStream } from '../../../bus/stream.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
-import type { Life } from './sim-process.js';
+import type { SimProcess } from './sim-process.js';
 
 type Handler = (message: unknown, subject: string) => void;
 type StreamHandler = (open: unknown, stream: BusStream) => void;
@@ -26,22 +26,22 @@ export interface BusFaults {
 }
 
 interface Subscriber {
-  readonly life: Life;
+  readonly life: SimProcess;
   readonly handler: Handler;
 }
 
 export class SimBus {
-  readonly #servers = new Map<string, { life: Life; handler: AskHandler }>();
-  readonly #gatherers = new Map<string, Set<{ life: Life; handler: AskHandler }>>();
-  readonly #streams = new Map<string, { life: Life; handler: StreamHandler }>();
+  readonly #servers = new Map<string, { life: SimProcess; handler: AskHandler }>();
+  readonly #gatherers = new Map<string, Set<{ life: SimProcess; handler: AskHandler }>>();
+  readonly #streams = new Map<string, { life: SimProcess; handler: StreamHandler }>();
   readonly #subscribers = new Map<string, Set<Subscriber>>();
   /** When the last message from one life to another arrives. */
-  readonly #lastArrival = new WeakMap<Life, WeakMap<Life, number>>();
+  readonly #lastArrival = new WeakMap<SimProcess, WeakMap<SimProcess, number>>();
 
   constructor(private readonly faults: BusFaults) {}
 
   /** The bus as one life sees it. */
-  of(life: Life): Bus {
+  of(life: SimProcess): Bus {
     return life.scoped<Bus>({
       ask: (subject, ask, options) => this.#ask(life, subject, ask, options),
       serve: (subject, handler) => register(this.#servers, subject, { life, handler }),
@@ -59,7 +59,7 @@ export class SimBus {
     });
   }
 
-  #ask(from: Life, subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
+  #ask(from: SimProcess, subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
     const served = this.#servers.get(subject);
     if (!served) return Promise.reject(new NoResponderError(`nobody serves ${subject}`));
     if (served.life === from) return served.handler(ask);
@@ -82,7 +82,7 @@ export class SimBus {
     });
   }
 
-  #gather(from: Life, subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
+  #gather(from: SimProcess, subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     const asked = [...(this.#gatherers.get(subject) ?? [])];
     const wanted = Math.min(expect, asked.length);
     if (wanted === 0) return Promise.resolve([]);
@@ -103,7 +103,7 @@ export class SimBus {
     });
   }
 
-  #serveGather(subject: string, member: { life: Life; handler: AskHandler }): Subscription {
+  #serveGather(subject: string, member: { life: SimProcess; handler: AskHandler }): Subscription {
     const members = this.#gatherers.get(subject) ?? new Set();
     this.#gatherers.set(subject, members.add(member));
     const end = () => void members.delete(member);
@@ -111,7 +111,7 @@ export class SimBus {
     return { end };
   }
 
-  #publish(from: Life, subject: string, message: unknown): void {
+  #publish(from: SimProcess, subject: string, message: unknown): void {
     for (const [wanted, subscribers] of this.#subscribers) {
       if (!matchesSubject(wanted, subject)) continue;
       const receivers = Array.from(subscribers); // Handlers subscribe and end subscriptions.
@@ -126,9 +126,9 @@ export class SimBus {
     }
   }
 
-  #deliver(from: Life, to: Life, delayMs: number, fn: () => void): void {
+  #deliver(from: SimProcess, to: SimProcess, delayMs: number, fn: () => void): void {
     const nowMs = to.world.elapsedMs;
-    const arrivals = this.#lastArrival.get(from) ?? new WeakMap<Life, number>();
+    const arrivals = this.#lastArrival.get(from) ?? new WeakMap<SimProcess, number>();
     this.#lastArrival.set(from, arrivals);
     const atMs = Math.max(nowMs + delayMs, arrivals.get(to) ?? 0);
     arrivals.set(to, atMs);
@@ -152,7 +152,7 @@ export class SimBus {
   }
 }
 
-function register<T extends { life: Life }>(registry: Map<string, T>, subject: string, served: T): Subscription {
+function register<T extends { life: SimProcess }>(registry: Map<string, T>, subject: string, served: T): Subscription {
   registry.set(subject, served);
   const end = () => {
     if (registry.get(subject) === served) registry.delete(subject);

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Turn } from '../../../runtime/process/turn.js';
 import type { World } from './world.js';
 
-export class Life {
+export class SimProcess {
   readonly clock: Clock;
   readonly turn: Turn;
   /** What it wants done in later turns, in order. */

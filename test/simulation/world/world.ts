@@ -3,7 +3,7 @@
  * that chance decides, comes from the seed. So a seed repeats a whole world exactly.
  */
 import type { Timer } from '../../../runtime/process/clock.js';
-import { Life } from './sim-process.js';
+import { SimProcess } from './sim-process.js';
 import { SeededRandom } from './seeded-random.js';
 import { TimerHeap } from './timer-heap.js';
 import { Trace } from './trace.js';
@@ -23,7 +23,7 @@ export class BrokenInvariantError extends Error {
 interface WorldTimer {
   readonly atMs: number;
   readonly order: number;
-  readonly life: Life;
+  readonly life: SimProcess;
   fn: (() => void) | undefined;
 }
 
@@ -39,11 +39,11 @@ export class World {
   readonly trace = new Trace(() => `${this.#steps} ${this.#elapsedMs.toFixed(3)}`);
   failure: Error | undefined;
   /** Called before each step of a living life: where faults strike. */
-  beforeStep: ((life: Life) => void) | undefined;
+  beforeStep: ((life: SimProcess) => void) | undefined;
   /** What happens without any process: messages on the wire, the operator's hand. */
-  readonly nature: Life;
+  readonly nature: SimProcess;
   readonly #timers = new TimerHeap<WorldTimer>();
-  readonly #ready: Life[] = [];
+  readonly #ready: SimProcess[] = [];
   readonly #chance: SeededRandom;
   readonly #epochMs: number;
   #elapsedMs = 0;
@@ -72,8 +72,8 @@ export class World {
     return new SeededRandom(this.seed, label);
   }
 
-  life(name: string): Life {
-    return new Life(name, this);
+  life(name: string): SimProcess {
+    return new SimProcess(name, this);
   }
 
   fail(error: Error): void {
@@ -92,7 +92,7 @@ export class World {
     return ms > 0 && atMs === this.#elapsedMs ? atMs * (1 + 2 * Number.EPSILON) : atMs;
   }
 
-  schedule(life: Life, ms: number, fn: () => void): Timer {
+  schedule(life: SimProcess, ms: number, fn: () => void): Timer {
     const timer: WorldTimer = { atMs: this.#after(ms), order: this.#order++, life, fn };
     this.#timers.push(timer);
     return {
@@ -102,7 +102,7 @@ export class World {
     };
   }
 
-  hasTurns(life: Life): void {
+  hasTurns(life: SimProcess): void {
     if (life.isQueued) return;
     life.isQueued = true;
     this.#ready.push(life);
@@ -149,7 +149,7 @@ export class World {
   }
 
   /** Any of those that have something to do now. */
-  #takeReady(): Life | undefined {
+  #takeReady(): SimProcess | undefined {
     while (this.#ready.length > 0) {
       const at = this.#ready.length === 1 ? 0 : this.#chance.between(0, this.#ready.length - 1);
       const [life] = this.#ready.splice(at, 1);
@@ -159,7 +159,7 @@ export class World {
     return undefined;
   }
 
-  #perform(life: Life, next: () => (() => void) | undefined): void {
+  #perform(life: SimProcess, next: () => (() => void) | undefined): void {
     this.#steps++;
     this.beforeStep?.(life);
     if (!life.isAlive) return;

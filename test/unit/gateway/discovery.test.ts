@@ -7,7 +7,7 @@ import { kinds } from '../../../schemas/kind-registry.js';
 import { startStage } from '../../harness/stage.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
 import { ADMIN } from './fakes.js';
-import { aGateway, askerOf, gatewayOptions } from './on-stage.js';
+import { aGateway, requesterOf, gatewayOptions } from './on-stage.js';
 
 test('health tells of each check, of those left out and of those that nobody knows', async (t) => {
   let isAway = false;
@@ -96,7 +96,7 @@ test('where no API is served there is a page that says so, and an unknown type o
     t.is(answer.status, 404);
     t.is(Buffer.from((answer as { body: Uint8Array }).body).toString(), '404 page not found\n', target);
   }
-  const { status, body } = await askerOf(core)('GET', '/apis/apps/v1/nothings');
+  const { status, body } = await requesterOf(core)('GET', '/apis/apps/v1/nothings');
   t.deepEqual([status, body.kind, body.message], [404, 'Status', 'the server could not find the requested resource']);
 });
 

@@ -13,7 +13,13 @@ import { defaultRoles } from '../../../schemas/kinds/access/default-roles.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
 import { ApiStage } from '../../harness/api-stage.js';
 import { enforce } from '../../harness/enforced.js';
-import { everyRoute, METHODS, spelledPaths, type Try, wronglyAnswered } from '../../harness/every-route.js';
+import {
+  everyRoute,
+  METHODS,
+  findPathLiterals,
+  type RouteProbe,
+  findWrongResponses,
+} from '../../harness/every-route.js';
 
 const jane = authenticated({ name: 'jane', groups: [] });
 
@@ -31,7 +37,7 @@ async function startClosed(t: Parameters<typeof ApiStage.start>[0]) {
   return api;
 }
 
-function asking(server: RequestHandler, identity: ApiRequest['identity']): Try {
+function asking(server: RequestHandler, identity: ApiRequest['identity']): RouteProbe {
   return async ({ method, path: target, isUpgrade }) => {
     const body = method === 'GET' ? undefined : Buffer.from('{}');
     const request = { method, target, headers: { 'content-type': 'application/json' }, body, identity };
@@ -50,8 +56,8 @@ test('a user without rights, and nobody, get only what the default roles give to
   const api = await startClosed(t);
   const routes = await everyRoute((path) => api.ok('GET', path));
   t.true(routes.length > 2_000);
-  t.deepEqual(await wronglyAnswered(routes, 'jane', asking(api.core.server, jane)), []);
-  t.deepEqual(await wronglyAnswered(routes, undefined, asking(api.core.server, undefined)), []);
+  t.deepEqual(await findWrongResponses(routes, 'jane', asking(api.core.server, jane)), []);
+  t.deepEqual(await findWrongResponses(routes, undefined, asking(api.core.server, undefined)), []);
 });
 
 test("load balancers' probes without credentials are answered until a cluster enforces", async (t) => {
@@ -72,11 +78,11 @@ test('a route that the gateway answers without asking for rights is noticed', as
   const routes = await everyRoute((path) => api.ok('GET', path));
   const closed = asking(api.core.server, jane);
   const forgotten = ['/metrics/slis', '/api/v1/namespaces/default/pods/one/placement'];
-  const ask: Try = async (route) =>
+  const ask: RouteProbe = async (route) =>
     route.method === 'GET' && !route.isUpgrade && forgotten.includes(route.path)
       ? { status: 200, text: 'ok' }
       : closed(route);
-  t.deepEqual(await wronglyAnswered(routes, 'jane', ask), forgotten.map((path) => `GET ${path}: 200 ok`).sort());
+  t.deepEqual(await findWrongResponses(routes, 'jane', ask), forgotten.map((path) => `GET ${path}: 200 ok`).sort());
 });
 
 test('the port of a node has nothing for a user without rights, or for nobody', async (t) => {
@@ -84,11 +90,11 @@ test('the port of a node has nothing for a user without rights, or for nobody', 
   const proxy = { pass: () => t.fail('passed on'), upgrade: () => t.fail('passed on') };
   const node = new NodeServer('one', { ...server.parts, proxy }, authenticator);
   const below = ['exec', 'attach', 'portForward', 'containerLogs'].map((name) => `/${name}/default/web/main`);
-  const paths = [...spelledPaths('node-agent/kubelet-api', 'gateway/nodes'), ...below];
+  const paths = [...findPathLiterals('node-agent/kubelet-api', 'gateway/nodes'), ...below];
   t.true(paths.includes('/stats/summary'));
   const isFor = 'those with rights';
   const routes = paths.flatMap((path) => METHODS.map((method) => ({ method, path, isFor }) as const));
   const all = [...routes, ...routes.map((route) => ({ ...route, isUpgrade: true as const }))];
-  t.deepEqual(await wronglyAnswered(all, 'jane', asking(node, jane)), []);
-  t.deepEqual(await wronglyAnswered(all, undefined, asking(node, undefined)), []);
+  t.deepEqual(await findWrongResponses(all, 'jane', asking(node, jane)), []);
+  t.deepEqual(await findWrongResponses(all, undefined, asking(node, undefined)), []);
 });

@@ -16,7 +16,12 @@ export interface Answer {
   readonly body: any;
 }
 
-export type Ask = (method: string, target: string, body?: unknown, headers?: Record<string, string>) => Promise<Answer>;
+export type SendRequest = (
+  method: string,
+  target: string,
+  body?: unknown,
+  headers?: Record<string, string>,
+) => Promise<Answer>;
 
 export function gatewayOptions(controlPlane: ControlPlane): GatewayOptions {
   const [clock, random] = [new ManualClock(), new SystemRandom()];
@@ -33,12 +38,12 @@ export function gatewayOptions(controlPlane: ControlPlane): GatewayOptions {
   };
 }
 
-export function aGateway(controlPlane: ControlPlane, options: Partial<GatewayOptions> = {}): Ask {
-  return askerOf(new GatewayCore({ ...gatewayOptions(controlPlane), ...options }));
+export function aGateway(controlPlane: ControlPlane, options: Partial<GatewayOptions> = {}): SendRequest {
+  return requesterOf(new GatewayCore({ ...gatewayOptions(controlPlane), ...options }));
 }
 
 /** As the administrator. */
-export function askerOf(core: GatewayCore): Ask {
+export function requesterOf(core: GatewayCore): SendRequest {
   return async (method, target, body, headers = {}) => {
     const bytes = body === undefined ? undefined : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));
     const all = { 'content-type': 'application/json', ...headers };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { VirtualHost, ProxyListener, ProxyRule, RoutingTable } from '../../../networking/proxy/routing-table.js';
-import { flawsOf } from '../../harness/routing-table-defects.js';
+import { findDefects } from '../../harness/routing-table-defects.js';
 
 const aRule = (rule: Partial<ProxyRule> = {}): ProxyRule => ({
   id: 'r1',
@@ -23,11 +23,11 @@ const aTable = (...listeners: ProxyListener[]): RoutingTable => ({
 
 test('a whole table has no flaw', (t) => {
   const hosts = [aHost('a.example', aRule()), aHost('*.example'), aHost('')];
-  t.deepEqual(flawsOf(aTable(aListener(...hosts))), []);
+  t.deepEqual(findDefects(aTable(aListener(...hosts))), []);
 });
 
 test('a path or host that would be more than one word in a file is a flaw', (t) => {
-  const isFound = (listener: ProxyListener) => flawsOf(aTable(listener)).length > 0;
+  const isFound = (listener: ProxyListener) => findDefects(aTable(listener)).length > 0;
   for (const value of ['/a b', '/a\nb.example/ p1', '/a\r', '/a\u0000', '/ä', '#a', '', 'a']) {
     t.true(isFound(aListener(aHost('a.example', aRule({ path: { kind: 'prefix', value } })))), JSON.stringify(value));
   }
@@ -38,14 +38,14 @@ test('a path or host that would be more than one word in a file is a flaw', (t) 
 
 test('a line break is found wherever it stands', (t) => {
   const filters = { responseHeaders: { set: [{ name: 'x-a', value: 'b\nbind :81' }] } };
-  t.deepEqual(flawsOf(aTable(aListener(aHost('', aRule({ filters }))))), [
+  t.deepEqual(findDefects(aTable(aListener(aHost('', aRule({ filters }))))), [
     String.raw`"b\nbind :81" has characters that no file may have`,
   ]);
 });
 
 test('what is mentioned must be there, and nothing twice', (t) => {
   const lost = aRule({ action: { kind: 'forward', targets: [{ weight: 1, pool: 'p2' }] } });
-  t.deepEqual(flawsOf(aTable(aListener(aHost('', lost), aHost('')), aListener())), [
+  t.deepEqual(findDefects(aTable(aListener(aHost('', lost), aHost('')), aListener())), [
     'http: * stands there twice',
     'http: no pool p2',
     'two listeners have :80',

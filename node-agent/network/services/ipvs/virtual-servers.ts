@@ -3,7 +3,7 @@ import type { Protocol } from '../../../../schemas/messages/service-feeds.js';
 import type { ServiceEndpoint } from '../../../../networking/services/choose-endpoints.js';
 import type { Frontend } from '../../../../networking/services/frontends.js';
 
-export interface LoadedEnd {
+export interface LoadedEndpoint {
   /** An endpoint with weight 0 gets no new connections. */
   readonly weight: number;
   /** Active and inactive (closing) connections. */
@@ -13,7 +13,7 @@ export interface LoadedEnd {
 export interface VirtualServer {
   readonly affinitySeconds: number;
   /** Endpoint, such as `10.200.0.5:8080` → its state in the kernel. */
-  readonly ends: ReadonlyMap<string, LoadedEnd>;
+  readonly ends: ReadonlyMap<string, LoadedEndpoint>;
 }
 
 type Place = Pick<Frontend, 'address' | 'protocol' | 'port'>;
@@ -28,7 +28,7 @@ const endpointName = ({ address, port }: ServiceEndpoint): string => `${address}
 /** Parses `/proc/net/ip_vs` into virtual servers, keyed by name. */
 export function serversIn(table: string): Map<string, VirtualServer> {
   const servers = new Map<string, VirtualServer>();
-  let ends = new Map<string, LoadedEnd>();
+  let ends = new Map<string, LoadedEndpoint>();
   for (const line of table.split('\n').slice(3)) {
     const [kind = '', address = '', , ...rest] = line.trim().split(/\s+/);
     if (kind === '->') {
@@ -52,8 +52,8 @@ function placeOf(hex: string): string {
 }
 
 /** Both states assume an open connection, since only the kernel knows when the last one has closed. */
-const SERVING: LoadedEnd = { weight: 1, connections: 1 };
-const LEAVING: LoadedEnd = { weight: 0, connections: 1 };
+const SERVING: LoadedEndpoint = { weight: 1, connections: 1 };
+const LEAVING: LoadedEndpoint = { weight: 0, connections: 1 };
 
 /**
  * Returns the desired virtual server for a frontend, given the current one (`existing`), or undefined if it has no

@@ -33,7 +33,7 @@ function bare(value: unknown): unknown {
   return kept.length === 0 ? null : Object.fromEntries(kept);
 }
 
-export const said = (object: unknown): string => sortedJson(bare(object));
+export const canonicalJson = (object: unknown): string => sortedJson(bare(object));
 
 /** What decoding and defaulting make of objects of every kind. */
 export const builtInObjects: Mechanism<KubeObject> = {
@@ -53,6 +53,6 @@ export const builtInObjects: Mechanism<KubeObject> = {
     if (error !== undefined) return 'refused';
     const whole = structuredClone(decoded) as KubeObject;
     kind.applyDefaults(whole);
-    return said(whole);
+    return canonicalJson(whole);
   },
 };

@@ -6,7 +6,7 @@ import { normalizeObject } from '../../../../schemas/openapi/structural.js';
 import { anyFields } from '../../../harness/any-fields.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
 import { type Mechanism, oneOf, picksFor } from '../mechanism.js';
-import { builtInKinds, said } from './built-in-objects.js';
+import { builtInKinds, canonicalJson } from './built-in-objects.js';
 
 type Json = Record<string, unknown>;
 
@@ -84,7 +84,7 @@ export const createdObjects: Mechanism<KubeObject> = {
     const { object: decoded, error } = normalizeObject(object, kind.schema, 'Ignore');
     if (error !== undefined) return 'refused';
     try {
-      return said(newObject(structuredClone(decoded) as never, kind, { nowMs: 0, uuid: () => 'u' }).object);
+      return canonicalJson(newObject(structuredClone(decoded) as never, kind, { nowMs: 0, uuid: () => 'u' }).object);
     } catch (refusal) {
       if (!(refusal instanceof InvalidError)) throw refusal;
       const causes = refusal.toStatus().details?.causes ?? [];

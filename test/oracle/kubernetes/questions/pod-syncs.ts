@@ -189,7 +189,7 @@ function container(pick: Pick, name: string, own: readonly (string | undefined)[
   };
 }
 
-export const podLives: Mechanism<Question> = {
+export const podSyncs: Mechanism<Question> = {
   name: 'pod-syncs',
   program: 'kubelet',
   cases: 6_000,

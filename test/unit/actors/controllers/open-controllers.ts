@@ -2,7 +2,7 @@ import { controllers } from '../../../../actors/controllers/registry.js';
 import { schedulerActors } from '../../../../actors/scheduler/definitions.js';
 import { NodeDirectories } from '../../../../runtime/reconcile/node-directories.js';
 import type { Controller } from '../../../../runtime/reconcile/controller.js';
-import { authority } from '../../../harness/certificate-request.js';
+import { inertCa } from '../../../harness/certificate-request.js';
 import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.js';
 import { startStage } from '../../../harness/stage.js';
 import { aNode } from '../scheduler/auction/hall.js';
@@ -22,7 +22,7 @@ export async function openControllers(t: { teardown(fn: () => void): void }, mor
     apis: noApis,
     servers: noServers,
     frontProxy,
-    authority,
+    authority: inertCa,
     caCertificatePem: 'PEM',
   };
   await controlPlane.run(schedulerActors, [...controllers(dependencies), ...more]);

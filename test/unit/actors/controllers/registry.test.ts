@@ -6,7 +6,7 @@ import { type Controller, done } from '../../../../runtime/reconcile/controller.
 import { firstRanked, collectHomes, podsHome } from '../../../../runtime/shards/ranking.js';
 import { controllerType, slotOf } from '../../../../runtime/snapshots/slots.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
-import { authority } from '../../../harness/certificate-request.js';
+import { inertCa } from '../../../harness/certificate-request.js';
 import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.js';
 import { Stage } from './fakes.js';
 
@@ -20,7 +20,7 @@ const dependencies = {
   apis: noApis,
   servers: noServers,
   frontProxy,
-  authority,
+  authority: inertCa,
   caCertificatePem: 'PEM',
 };
 

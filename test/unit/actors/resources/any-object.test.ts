@@ -7,7 +7,7 @@ import { hiddenKinds, storedKinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { normalizeObject } from '../../../../schemas/openapi/structural.js';
-import { anyFields, picksOf } from '../../../harness/any-fields.js';
+import { anyFields, seededPick } from '../../../harness/any-fields.js';
 import { fc } from '../../../harness/fast-check.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
 
@@ -36,7 +36,7 @@ test('whatever a client may send of a stored kind, it is stored or refused, and 
     const replaced = (target: 'status' | '') => (object: KubeObject) =>
       applyReplace({ object, target, preconditions: {} }, stored, kind, rules).object;
     const property = fc.property(fc.nat(), (seed) => {
-      const pick = picksOf(seed);
+      const pick = seededPick(seed);
       for (const act of [
         (object: KubeObject) => newObject(object, kind, rules).object,
         replaced(''),

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { violationsOf } from '../../../../admission/pod-security/violations.js';
-import { picksOf } from '../../../harness/any-fields.js';
+import { seededPick } from '../../../harness/any-fields.js';
 import {
   CAPABILITIES,
   controlsOf,
@@ -116,7 +116,7 @@ test('each value of each restricted field is judged as a slow model says, in eac
 test('10,000 generated pods break the checks that a slow model says', (t) => {
   let allowed = 0;
   for (let seed = 1; seed <= 10_000; seed++) {
-    const pick = picksOf(seed);
+    const pick = seededPick(seed);
     const settings = Array.from({ length: 1 + pick(8) }, (): Setting => {
       const [path, values] = FIELDS[pick(FIELDS.length)]!;
       return [path, values[pick(values.length)]];

@@ -6,7 +6,7 @@ import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugi
 import { StatusError } from '../../../../schemas/errors.js';
 import { startStage } from '../../../harness/stage.js';
 import { ADMIN } from '../fakes.js';
-import { askerOf, gatewayOptions } from '../on-stage.js';
+import { requesterOf, gatewayOptions } from '../on-stage.js';
 
 const HOME = '/api/v1/namespaces/default';
 const unreached = () => Promise.reject(new Error('it was let through'));
@@ -33,7 +33,7 @@ async function refusing(t: ExecutionContext) {
 test('a proxy is refused before its target is looked for, and plug-ins see the path without its query', async (t) => {
   const { seen, core } = await refusing(t);
   for (const target of [`${HOME}/pods/a/proxy/%61dmin?x=1`, `${HOME}/services/a/proxy/`, '/api/v1/nodes/a/proxy'])
-    t.like(await askerOf(core)('GET', target), { status: 403, body: { message: 'not here' } }, target);
+    t.like(await requesterOf(core)('GET', target), { status: 403, body: { message: 'not here' } }, target);
   t.deepEqual(seen, [
     { kind: 'PodProxyOptions', apiVersion: 'v1', path: '/admin' },
     { kind: 'ServiceProxyOptions', apiVersion: 'v1', path: '/' },

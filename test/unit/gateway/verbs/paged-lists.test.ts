@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
 import { type Stage, startStage } from '../../../harness/stage.js';
-import { type Ask, aGateway } from '../on-stage.js';
+import { type SendRequest, aGateway } from '../on-stage.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';
 const namesOf = (body: { items: { metadata: { name: string } }[] }) => body.items.map(({ metadata }) => metadata.name);
@@ -15,7 +15,7 @@ async function aStage(...names: string[]) {
 }
 
 /** The same cluster after a restart. */
-async function restarted(after: Stage): Promise<Ask> {
+async function restarted(after: Stage): Promise<SendRequest> {
   const { clock, controlPlane } = await startStage({ after });
   return aGateway(controlPlane, { clock });
 }

@@ -8,7 +8,7 @@ import { silentLogger } from '../../../../runtime/process/logger.js';
 import { BoundObjectChecker } from '../../../../server/auth/bound-objects.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
 import { startStage } from '../../../harness/stage.js';
-import { askerOf, gatewayOptions } from '../on-stage.js';
+import { requesterOf, gatewayOptions } from '../on-stage.js';
 
 const CORE = '/api/v1/namespaces/default';
 
@@ -22,7 +22,7 @@ async function started(rules?: TokenRules) {
     rules,
   );
   const core = new GatewayCore({ ...gatewayOptions(controlPlane), tokens, tokenVerifier: tokens });
-  const ask = askerOf(core);
+  const ask = requesterOf(core);
   /** Answers its uid. */
   const make = async (path: string, kind: string, name: string, more: object = {}): Promise<string> => {
     const { body } = await ask('POST', path, { apiVersion: 'v1', kind, ...more, metadata: { name } });

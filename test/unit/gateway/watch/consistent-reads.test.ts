@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ask, feed } from '../../../../schemas/limits.js';
 import { settle } from '../../../harness/manual-clock.js';
-import { FeedStage, told } from '../../runtime/views/feed-stage.js';
+import { FeedStage, receivedEvents } from '../../runtime/views/feed-stage.js';
 
 const path = '/api/v1/namespaces/default/configmaps';
 
@@ -147,7 +147,7 @@ test('a slow watch that ends while it catches up is given no bookmark for what i
   reader.cache.since = () => new Promise(() => {});
   const sink = await reader.watch('resourceVersion=1&allowWatchBookmarks=true&timeoutSeconds=1');
   await stage.clock.advance(1_000);
-  t.deepEqual(told(sink), []);
+  t.deepEqual(receivedEvents(sink), []);
   t.is(sink.ending, 'end');
   stage.store.readLog = readLog;
 });

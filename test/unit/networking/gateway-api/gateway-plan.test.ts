@@ -8,8 +8,8 @@ import type {
   RouteItem,
 } from '../../../../schemas/messages/gateway-objects.js';
 import { listenerConditions } from '../../../../networking/gateway-api/listeners.js';
-import { anIngress, edgeTable } from '../../../harness/ingress-fixtures.js';
-import { flawsOf } from '../../../harness/routing-table-defects.js';
+import { anIngress, routingTableOf } from '../../../harness/ingress-fixtures.js';
+import { findDefects } from '../../../harness/routing-table-defects.js';
 import {
   aGateway,
   aRoute,
@@ -29,7 +29,7 @@ test('a route leads from the hosts that it shares with the listener to its Servi
     routes: { 'shop/r': aRoute(`{ hostnames: [a.example, b.other], rules: [{ ${toWeb} }] }`) },
   };
   const { table, outcome } = outcomesOf(world);
-  t.deepEqual(flawsOf(table), []);
+  t.deepEqual(findDefects(table), []);
   t.is(outcome('a.example'), 'shop/web:8080');
   t.is(outcome('b.example'), '404 no-route');
   t.is(outcome('b.other'), '404 no-route');
@@ -40,7 +40,7 @@ test('a route leads from the hosts that it shares with the listener to its Servi
 test('no rule of an Ingress has the id of one of a route, whatever its namespace is called', (t) => {
   const backend = '{ service: { name: web, port: { number: 8080 } } }';
   const spec = `{ ingressClassName: troupe, rules: [{ http: { paths: [{ path: /, pathType: Prefix, backend: ${backend} }] } }] }`;
-  const ofIngress = edgeTable({ ingresses: { 'httproute/shop.r': anIngress(spec) } });
+  const ofIngress = routingTableOf({ ingresses: { 'httproute/shop.r': anIngress(spec) } });
   const { table } = outcomesOf({
     gateways: { 'shop/gw': plain },
     routes: { 'shop/r': aRoute(`{ rules: [{ ${toWeb} }] }`) },
@@ -280,7 +280,7 @@ test('connections of TLSRoutes and TCPRoutes go to the oldest route of their nam
     },
   };
   const { table } = outcomesOf(world);
-  t.deepEqual(flawsOf(table), []);
+  t.deepEqual(findDefects(table), []);
   const [tls, tcp] = table.listeners.map(({ serves }) => serves);
   t.deepEqual(tls?.protocol === 'TLS' && tls.names.map(({ name, mode, targets }) => [name, mode, targets?.length]), [
     ['a.example', 'http', undefined],

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { ProxyRule } from '../../../../networking/proxy/routing-table.js';
 import type { RouteKind } from '../../../../schemas/messages/gateway-objects.js';
-import { flawsOf } from '../../../harness/routing-table-defects.js';
+import { findDefects } from '../../../harness/routing-table-defects.js';
 import {
   aRoute,
   conditionsOf,
@@ -140,7 +140,7 @@ test('values outside ASCII are matched by their bytes', (t) => {
   const world = withRules(`{ matches: [{ queryParams: [{ name: q, value: 'é.' }] }], ${toWeb} }`);
   const { table, outcome } = outcomesOf(world);
   const asking = (text: string) => outcome('a', '/', { query: { q: Buffer.from(text).toString('latin1') } });
-  t.deepEqual(flawsOf(table), []);
+  t.deepEqual(findDefects(table), []);
   t.deepEqual(['é.', 'éx', 'é.x'].map(asking), ['shop/web:8080', '404 no-route', '404 no-route']);
 });
 

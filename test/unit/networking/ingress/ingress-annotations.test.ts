@@ -1,11 +1,11 @@
 import test from 'ava';
 import type { ProxyRule } from '../../../../networking/proxy/routing-table.js';
-import { flawsOf } from '../../../harness/routing-table-defects.js';
+import { findDefects } from '../../../harness/routing-table-defects.js';
 import {
   anIngress,
   aService,
-  edgeTable,
-  type EdgeWorld,
+  routingTableOf,
+  type IngressObjects,
   outcomeOf,
   planOf,
 } from '../../../harness/ingress-fixtures.js';
@@ -20,23 +20,23 @@ function ingress(annotations: Readonly<Record<string, string>>, { path = '/', to
   return anIngress(`{ ingressClassName: troupe, rules: [${rule}]${more} }`, { annotations: Object.fromEntries(named) });
 }
 
-const worldOf = (annotations: Readonly<Record<string, string>>, more = {}): EdgeWorld => ({
+const worldOf = (annotations: Readonly<Record<string, string>>, more = {}): IngressObjects => ({
   ingresses: { 'shop/a': ingress(annotations, more) },
   services,
   secrets: { 'shop/users': { auth: base64('ann:$2y$05$abcdefghijklmnopqrstuv\nbob:$apr1$x$y\n') } },
 });
 
 /** Those of the host `a.example`. */
-function rulesOf(world: EdgeWorld): readonly ProxyRule[] {
-  const table = edgeTable(world);
+function rulesOf(world: IngressObjects): readonly ProxyRule[] {
+  const table = routingTableOf(world);
   const { serves } = table.listeners[0]!;
   return serves.protocol === 'HTTP' ? serves.hosts.find(({ name }) => name === 'a.example')!.rules : [];
 }
 
 const filtersOf = (annotations: Readonly<Record<string, string>>) => rulesOf(worldOf(annotations))[0]?.filters;
 const poolOf = (annotations: Readonly<Record<string, string>>) =>
-  Object.values(edgeTable(worldOf(annotations)).pools)[0]!;
-const reasonsOf = (world: EdgeWorld) => planOf(world).notes.map(({ message }) => message);
+  Object.values(routingTableOf(worldOf(annotations)).pools)[0]!;
+const reasonsOf = (world: IngressObjects) => planOf(world).notes.map(({ message }) => message);
 
 test('sources, rates, sizes and users hold requests back', (t) => {
   t.deepEqual(filtersOf({ 'whitelist-source-range': '10.0.0.0/8, 192.0.2.1' }), {
@@ -72,7 +72,7 @@ test('an access rule that does nothing here lets nobody pass, and an event says 
   ];
   for (const annotations of all) {
     const world = worldOf(annotations);
-    t.is(outcomeOf(edgeTable(world), { host: 'a.example' }), '503 closed', JSON.stringify(annotations));
+    t.is(outcomeOf(routingTableOf(world), { host: 'a.example' }), '503 closed', JSON.stringify(annotations));
     t.regex(reasonsOf(world).join(), /(?:so all|so the) paths of .+ return 503/);
   }
 });
@@ -84,11 +84,14 @@ test('a check that is switched off, or that is the default, neither closes the s
     { satisfy: 'all', 'auth-url': '', 'proxy-buffering': 'off', 'server-snippet': '' },
   ];
   for (const annotations of all) {
-    t.is(outcomeOf(edgeTable(worldOf(annotations)), { host: 'a.example' }), 'shop/web:8080');
+    t.is(outcomeOf(routingTableOf(worldOf(annotations)), { host: 'a.example' }), 'shop/web:8080');
     t.deepEqual(reasonsOf(worldOf(annotations)), []);
   }
   const snippet = '# deny all;\nmore_set_headers "X-Frame-Options: deny; deny all";';
-  t.is(outcomeOf(edgeTable(worldOf({ 'configuration-snippet': snippet })), { host: 'a.example' }), 'shop/web:8080');
+  t.is(
+    outcomeOf(routingTableOf(worldOf({ 'configuration-snippet': snippet })), { host: 'a.example' }),
+    'shop/web:8080',
+  );
 });
 
 test('access annotations of other controllers close the site, and their other annotations warn', (t) => {
@@ -97,7 +100,7 @@ test('access annotations of other controllers close the site, and their other an
     const rules = `[{ http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: web, port: { name: http } } } }] } }]`;
     const item = anIngress(`{ ingressClassName: troupe, rules: ${rules} }`, { annotations: { [name]: value } });
     const world = { ingresses: { 'shop/a': item }, services };
-    return [outcomeOf(edgeTable(world), {}), ...reasonsOf(world).map((text) => text.includes(' return 503'))];
+    return [outcomeOf(routingTableOf(world), {}), ...reasonsOf(world).map((text) => text.includes(' return 503'))];
   };
   const closing = `traefik.ingress.kubernetes.io/router.middlewares traefik.ingress.kubernetes.io/router.tls.options
     traefik.ingress.kubernetes.io/router.entrypoints=internal traefik.frontend.auth.basic ingress.kubernetes.io/auth-type
@@ -156,7 +159,10 @@ test('rewrite-target makes a regular expression of the path, for that Ingress al
   const [rule] = rulesOf({ ...world, ingresses: { ...world.ingresses, 'shop/b': ingress({}, { path: '/plain' }) } });
   t.deepEqual(rule?.path, { kind: 'regex', value: '/app(/|$)(.*)', ignoresCase: true });
   t.deepEqual(rule?.filters, { path: { kind: 'regex', value: '/${2}' } });
-  const table = edgeTable({ ...world, ingresses: { ...world.ingresses, 'shop/b': ingress({}, { path: '/plain' }) } });
+  const table = routingTableOf({
+    ...world,
+    ingresses: { ...world.ingresses, 'shop/b': ingress({}, { path: '/plain' }) },
+  });
   t.is(outcomeOf(table, { host: 'a.example', path: '/APP/x' }), 'shop/web:8080');
   t.is(outcomeOf(table, { host: 'a.example', path: '/PLAIN' }), '404 no-route');
 });
@@ -169,7 +175,9 @@ test('redirects lead away, to the application, or to the other name', (t) => {
     keepsQuery: true,
     status: 301,
   });
-  const table = edgeTable(worldOf({ 'app-root': '/ui', 'from-to-www-redirect': 'true', 'force-ssl-redirect': 'true' }));
+  const table = routingTableOf(
+    worldOf({ 'app-root': '/ui', 'from-to-www-redirect': 'true', 'force-ssl-redirect': 'true' }),
+  );
   t.is(outcomeOf(table, { host: 'a.example', port: 443 }), '302 undefined');
   t.is(outcomeOf(table, { host: 'a.example', port: 443, path: '/ui' }), 'shop/web:8080');
   t.is(outcomeOf(table, { host: 'www.a.example', port: 443 }), '308 undefined');
@@ -179,8 +187,8 @@ test('redirects lead away, to the application, or to the other name', (t) => {
 test('a canary takes those with its header or cookie, and its share of the rest', (t) => {
   const canary = { canary: 'true', 'canary-by-header': 'x-next', 'canary-by-cookie': 'next', 'canary-weight': '20' };
   const ingresses = { 'shop/a': ingress({}), 'shop/b': ingress(canary, { to: 'next' }) };
-  const table = edgeTable({ ingresses, services });
-  t.deepEqual(flawsOf(table), []);
+  const table = routingTableOf({ ingresses, services });
+  t.deepEqual(findDefects(table), []);
   const outcome = (more: object) => outcomeOf(table, { host: 'a.example', ...more });
   t.is(outcome({ headers: { 'x-next': 'always' } }), 'shop/next:8080');
   t.is(outcome({ headers: { 'x-next': 'never' }, cookies: { next: 'always' } }), 'shop/web:8080');
@@ -190,7 +198,7 @@ test('a canary takes those with its header or cookie, and its share of the rest'
 });
 
 test('ssl-passthrough leaves TLS to the ends', (t) => {
-  const { serves } = edgeTable(worldOf({ 'ssl-passthrough': 'true' })).listeners[1]!;
+  const { serves } = routingTableOf(worldOf({ 'ssl-passthrough': 'true' })).listeners[1]!;
   t.deepEqual(serves.protocol === 'TLS' && serves.names.map(({ name, mode }) => `${name} ${mode}`), [
     'a.example passthrough',
   ]);
@@ -199,7 +207,7 @@ test('ssl-passthrough leaves TLS to the ends', (t) => {
 test("ssl-passthrough does not bypass another Ingress's access rules", (t) => {
   const guarded = ingress({ 'allowlist-source-range': '10.0.0.0/8' }, { path: '/admin' });
   const world = { ingresses: { 'shop/a': ingress({ 'ssl-passthrough': 'true' }), 'shop/b': guarded }, services };
-  const { serves } = edgeTable(world).listeners[1]!;
+  const { serves } = routingTableOf(world).listeners[1]!;
   t.deepEqual(serves.protocol === 'TLS' && serves.names, []);
   t.regex(reasonsOf(world).join(), /ssl-passthrough is not applied to a\.example/);
 });
@@ -208,6 +216,6 @@ test('nothing that an annotation says can break a line', (t) => {
   const evil = 'x\nbind :81';
   for (const name of ['upstream-vhost', 'app-root', 'rewrite-target', 'session-cookie-name', 'cors-allow-origin']) {
     const annotations = { [name]: `/${evil}`, affinity: 'cookie', 'enable-cors': 'true' };
-    t.deepEqual(flawsOf(edgeTable(worldOf(annotations))), [], name);
+    t.deepEqual(findDefects(routingTableOf(worldOf(annotations))), [], name);
   }
 });

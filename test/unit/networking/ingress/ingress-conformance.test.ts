@@ -1,20 +1,27 @@
 /** The scenarios of ingress-controller-conformance, asked of the edge table. test/integration/ingress-proxy.test.ts asks HAProxy. */
 import test from 'ava';
 import { outcomeOf } from '../../../harness/ingress-fixtures.js';
-import { byDefault, byHost, ofNoClass, PODS, scenarios, scenarioTitle } from '../../../harness/ingress-scenarios.js';
+import {
+  defaultBackendTable,
+  hostRulesTable,
+  unknownClassTable,
+  PODS,
+  scenarios,
+  scenarioTitle,
+} from '../../../harness/ingress-scenarios.js';
 
 for (const scenario of scenarios)
   test(scenarioTitle(scenario), (t) => t.is(outcomeOf(scenario.table, scenario.request), scenario.outcome));
 
 test('all pods of a backend are ends', (t) => {
-  t.is(byDefault.pools['t.echo.8080']!.ends.length, PODS);
+  t.is(defaultBackendTable.pools['t.echo.8080']!.ends.length, PODS);
 });
 
 test('an Ingress of a class that nobody has made is not served', (t) => {
-  t.deepEqual(ofNoClass.listeners, []);
+  t.deepEqual(unknownClassTable.listeners, []);
 });
 
 test('https://foo.bar.com has a certificate', (t) => {
-  const { serves } = byHost.listeners[1]!;
+  const { serves } = hostRulesTable.listeners[1]!;
   t.deepEqual(serves.protocol === 'TLS' && serves.names.map(({ name }) => name), ['foo.bar.com']);
 });

@@ -1,16 +1,16 @@
 import test from 'ava';
 import { routesNewClientsTo } from '../../../../networking/proxy/routing-plan.js';
-import { flawsOf } from '../../../harness/routing-table-defects.js';
+import { findDefects } from '../../../harness/routing-table-defects.js';
 import { weakCertificate } from '../../../harness/rsa-certificate.js';
 import type { IngressItem } from '../../../../schemas/messages/ingress-feeds.js';
 import {
   anIngress,
   aService,
-  edgeTable,
-  type EdgeWorld,
+  routingTableOf,
+  type IngressObjects,
   outcomeOf,
   planOf,
-  theEnds,
+  anEndpointSlice,
   tlsData,
 } from '../../../harness/ingress-fixtures.js';
 
@@ -35,7 +35,7 @@ const ingressOf = (rules: string, more = '', metadata = {}): IngressItem =>
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 const services = { 'shop/web': aService(), 'shop/old': aService() };
-const messagesOf = (world: EdgeWorld) =>
+const messagesOf = (world: IngressObjects) =>
   planOf(world).notes.map(({ key, reason, message }) => `${key} ${reason}: ${message}`);
 
 test('paths of several Ingresses for a host are merged, and the oldest has what two want', (t) => {
@@ -45,7 +45,7 @@ test('paths of several Ingresses for a host are merged, and the oldest has what 
     }),
     'shop/old': ingressOf(ruleFor('a.example', { to: 'old' })),
   };
-  const table = edgeTable({ ingresses, services });
+  const table = routingTableOf({ ingresses, services });
   t.is(outcomeOf(table, { host: 'A.example:80', path: '/' }), 'shop/old:8080');
   t.is(outcomeOf(table, { host: 'a.example', path: '/x/y' }), 'shop/web:8080');
   t.deepEqual(messagesOf({ ingresses, services }), [
@@ -54,7 +54,7 @@ test('paths of several Ingresses for a host are merged, and the oldest has what 
 });
 
 test('what is wrong with a backend is a 503 and an event, and the rest of the Ingress is served', (t) => {
-  const world: EdgeWorld = {
+  const world: IngressObjects = {
     ingresses: {
       'shop/a': ingressOf(
         [
@@ -68,7 +68,7 @@ test('what is wrong with a backend is a 503 and an event, and the rest of the In
     },
     services: { ...services, 'shop/away': aService({ type: 'ExternalName', externalName: 'localhost' }) },
   };
-  const table = edgeTable(world);
+  const table = routingTableOf(world);
   t.is(outcomeOf(table, { host: 'gone.example' }), '503 no-service');
   t.is(outcomeOf(table, { host: 'port.example' }), '503 no-port', 'the port of the pods is not that of the Service');
   t.is(outcomeOf(table, { host: 'name.example' }), '503 external-name');
@@ -85,9 +85,9 @@ test('what is wrong with a backend is a 503 and an event, and the rest of the In
 test('a path that would be more than one word in a file is refused with an event, and leads nobody astray', (t) => {
   const bad = ['/a\0b', '/x\nb.example/ other', '/a\tb', '#', `/${'a'.repeat(1_000)}`];
   const rules = bad.map((at) => ruleFor('a.example', { at, pathType: 'ImplementationSpecific' }));
-  const world: EdgeWorld = { ingresses: { 'shop/a': ingressOf(rules.join()) }, services };
-  const table = edgeTable(world);
-  t.deepEqual(flawsOf(table), []);
+  const world: IngressObjects = { ingresses: { 'shop/a': ingressOf(rules.join()) }, services };
+  const table = routingTableOf(world);
+  t.deepEqual(findDefects(table), []);
   t.deepEqual(
     table.listeners.map(({ serves }) => serves.protocol !== 'TCP' && serves.hosts.flatMap((host) => host.rules)),
     [[], []],
@@ -112,9 +112,9 @@ test('a host that is no name is refused with an event, and the others of its Ing
     http: { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 8080 } } } }] },
   });
   const spec = { ingressClassName: 'troupe', rules: [...bad, 'a.example'].map(rule) };
-  const world: EdgeWorld = { ingresses: { 'shop/a': anIngress(JSON.stringify(spec)) }, services };
-  const table = edgeTable(world);
-  t.deepEqual(flawsOf(table), []);
+  const world: IngressObjects = { ingresses: { 'shop/a': anIngress(JSON.stringify(spec)) }, services };
+  const table = routingTableOf(world);
+  t.deepEqual(findDefects(table), []);
   const { serves } = table.listeners[0]!;
   t.deepEqual(serves.protocol === 'HTTP' && serves.hosts.map(({ name }) => name), ['', 'a.example']);
   t.deepEqual(
@@ -133,12 +133,12 @@ test('an Ingress reaches nothing of another namespace, however it names that', (
   };
   for (const to of ['bank/vault', '../bank/vault', 'vault.bank', 'vault']) {
     const world = { ...others, ingresses: { 'shop/a': ingressOf(ruleFor('a.example', { to })) } };
-    t.is(outcomeOf(edgeTable(world), { host: 'a.example' }), '503 no-service', to);
+    t.is(outcomeOf(routingTableOf(world), { host: 'a.example' }), '503 no-service', to);
   }
   for (const secretName of ['bank/tls', '../bank/tls', 'tls']) {
     const tls = `tls: [{ hosts: [a.example], secretName: ${secretName} }]`;
     const world = { ...others, ingresses: { 'shop/a': ingressOf(ruleFor('a.example'), tls) } };
-    t.deepEqual(edgeTable(world).certificates, {}, secretName);
+    t.deepEqual(routingTableOf(world).certificates, {}, secretName);
   }
   for (const secret of ['bank/users', 'users']) {
     const annotations = {
@@ -146,7 +146,7 @@ test('an Ingress reaches nothing of another namespace, however it names that', (
       'nginx.ingress.kubernetes.io/auth-secret': secret,
     };
     const world = { ...others, ingresses: { 'shop/a': ingressOf(ruleFor('a.example'), '', { annotations }) } };
-    t.is(outcomeOf(edgeTable(world), { host: 'a.example' }), '503 closed', secret);
+    t.is(outcomeOf(routingTableOf(world), { host: 'a.example' }), '503 closed', secret);
   }
 });
 
@@ -157,26 +157,26 @@ test('a default backend receives the unmatched requests of its own hosts and of 
     'shop/b': ingressOf("{ host: 'b.example' }", backend('web'), { creationTimestamp: '2026-02-01T00:00:00Z' }),
     'shop/c': ingressOf(ruleFor('c.example', { at: '/x' }), backend('old')),
   };
-  const table = edgeTable({ ingresses, services });
+  const table = routingTableOf({ ingresses, services });
   t.is(outcomeOf(table, { host: 'a.example' }), '404 no-route');
   t.is(outcomeOf(table, { host: 'b.example' }), 'shop/web:8080');
   t.is(outcomeOf(table, { host: 'd.example' }), 'shop/old:8080');
   const withoutRules = ingressOf('', backend('web'), { creationTimestamp: '2026-03-01T00:00:00Z' });
-  const preferred = edgeTable({ ingresses: { ...ingresses, 'shop/d': withoutRules }, services });
+  const preferred = routingTableOf({ ingresses: { ...ingresses, 'shop/d': withoutRules }, services });
   t.is(outcomeOf(preferred, { host: 'a.example' }), '404 no-route');
   t.is(outcomeOf(preferred, { host: 'd.example' }), 'shop/web:8080');
 });
 
 test('a path with spaces or non-ASCII characters matches their percent-encoding', (t) => {
-  const table = edgeTable({ ingresses: { 'shop/a': ingressOf(ruleFor('a.example', { at: '/ä b' })) }, services });
-  t.deepEqual(flawsOf(table), []);
+  const table = routingTableOf({ ingresses: { 'shop/a': ingressOf(ruleFor('a.example', { at: '/ä b' })) }, services });
+  t.deepEqual(findDefects(table), []);
   t.is(outcomeOf(table, { host: 'a.example', path: '/%c3%a4%20b/x' }), 'shop/web:8080');
 });
 
 test('a certificate serves the hosts of its Ingress that only the certificate lists', (t) => {
   const rules = `${ruleFor('a.example')}, ${ruleFor('www.a.example')}, ${ruleFor('b.example')}`;
   const ingresses = { 'shop/a': ingressOf(rules, 'tls: [{ hosts: [x.a.example], secretName: tls }]') };
-  const table = edgeTable({ ingresses, services, secrets: { 'shop/tls': tlsData('*.a.example') } });
+  const table = routingTableOf({ ingresses, services, secrets: { 'shop/tls': tlsData('*.a.example') } });
   t.deepEqual(
     ['www.a.example', 'a.example', 'b.example'].map((host) => outcomeOf(table, { host })),
     ['308 https', 'shop/web:8080', 'shop/web:8080'],
@@ -186,10 +186,10 @@ test('a certificate serves the hosts of its Ingress that only the certificate li
 test('a host is sent to HTTPS once its certificate is there, but never what proves that the host is ours', (t) => {
   const ingresses = { 'shop/a': ingressOf(ruleFor('a.example'), 'tls: [{ hosts: [a.example], secretName: tls }]') };
   const waiting = { ingresses, services };
-  t.is(outcomeOf(edgeTable(waiting), { host: 'a.example' }), 'shop/web:8080');
-  t.is(outcomeOf(edgeTable(waiting), { host: 'a.example', port: 443 }), 'shop/web:8080');
+  t.is(outcomeOf(routingTableOf(waiting), { host: 'a.example' }), 'shop/web:8080');
+  t.is(outcomeOf(routingTableOf(waiting), { host: 'a.example', port: 443 }), 'shop/web:8080');
   t.deepEqual(messagesOf(waiting), ['shop/a CertificateNotFound: Secret shop/tls was not found']);
-  const table = edgeTable({ ...waiting, secrets: { 'shop/tls': tlsData('a.example') } });
+  const table = routingTableOf({ ...waiting, secrets: { 'shop/tls': tlsData('a.example') } });
   t.is(outcomeOf(table, { host: 'a.example' }), '308 https');
   t.is(outcomeOf(table, { host: 'a.example', path: '/.well-known/acme-challenge/x' }), 'shop/web:8080');
 });
@@ -208,7 +208,7 @@ test('a broken certificate harms its own host alone', (t) => {
     'shop/c': { ...tls, 'tls.key': tlsData('b')['tls.key']! },
     'shop/d': { 'tls.crt': base64(weakCertificate.chain), 'tls.key': base64(weakCertificate.key) },
   };
-  const { serves } = edgeTable({ ingresses, services, secrets }).listeners[1]!;
+  const { serves } = routingTableOf({ ingresses, services, secrets }).listeners[1]!;
   t.deepEqual(serves.protocol === 'TLS' && serves.names.map(({ name }) => name), ['a.example']);
   t.deepEqual(messagesOf({ ingresses, services, secrets }), [
     'shop/a CertificateNotFound: Secret shop/b has no certificate in tls.crt',
@@ -233,12 +233,12 @@ test('who shows a certificate that is for another host hears of it', (t) => {
 
 test('ends that leave keep their clients, and get new ones while there is nobody else', (t) => {
   const world = (...states: object[]) => {
-    const { ends, ...slice } = theEnds('shop/web', states.length);
+    const { ends, ...slice } = anEndpointSlice('shop/web', states.length);
     const slices = [{ ...slice, ends: ends.map((end, i) => ({ ...end, ...states[i] })) }];
     return { ingresses: { 'shop/a': ingressOf(ruleFor('a.example')) }, services, ends: slices };
   };
   const endsOf = (...states: object[]) =>
-    edgeTable(world(...states)).pools['shop.web.8080']!.ends.map(({ address, isLeaving = false }) => [
+    routingTableOf(world(...states)).pools['shop.web.8080']!.ends.map(({ address, isLeaving = false }) => [
       address,
       isLeaving,
     ]);
@@ -249,7 +249,7 @@ test('ends that leave keep their clients, and get new ones while there is nobody
   ]);
   t.deepEqual(endsOf(leaving), [['10.1.0.1', false]]);
   const countedOn = (...states: object[]) =>
-    ['10.1.0.1', '10.1.0.2'].map((one) => routesNewClientsTo(edgeTable(world(...states)), one));
+    ['10.1.0.1', '10.1.0.2'].map((one) => routesNewClientsTo(routingTableOf(world(...states)), one));
   t.deepEqual(countedOn({}, leaving), [true, false]);
   t.deepEqual(countedOn(leaving, leaving), [false, false], 'the last pods of a Service must not wait for the edge');
 });

@@ -3,7 +3,7 @@ import test from 'ava';
 import { aPolicyCluster, anAttempt } from '../../../model/policy-cluster.js';
 import { mayConnect } from '../../../model/policy-model.js';
 import { rulesOfCluster } from '../../../model/policy-rules.js';
-import { picksOf } from '../../../harness/any-fields.js';
+import { seededPick } from '../../../harness/any-fields.js';
 
 const CLUSTERS = 5_000;
 const ATTEMPTS = 30;
@@ -12,7 +12,7 @@ test('of 150,000 connections in 5,000 clusters none passes, or is dropped, again
   const wrong: string[] = [];
   let passed = 0;
   for (let seed = 1; seed <= CLUSTERS; seed++) {
-    const below = picksOf(seed);
+    const below = seededPick(seed);
     const cluster = aPolicyCluster(below);
     const passes = rulesOfCluster(cluster);
     for (let i = 0; i < ATTEMPTS; i++) {

@@ -4,7 +4,7 @@ import type { Frontend } from '../../../../networking/services/frontends.js';
 import { generatedPolicies } from '../../../harness/service-model/generated-policies.js';
 import { generatedCluster, OUTSIDER } from '../../../harness/service-model/generated-services.js';
 import { attemptOf, guardedQuestions } from '../../../harness/service-model/guarded-model.js';
-import { productFronts } from '../../../harness/service-model/product-frontends.js';
+import { productFrontends } from '../../../harness/service-model/product-frontends.js';
 import { expected, type Expected, type Question, questionsOf } from '../../../harness/service-model/slow-model.js';
 import { rulesOfCluster } from '../../../model/policy-rules.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';
@@ -32,7 +32,7 @@ test(`each address of ${CLUSTERS} generated clusters leads where a slow model of
   const seen = new Set<string>();
   for (let seed = 1; seed <= CLUSTERS; seed++) {
     const cluster = generatedCluster(new SeededRandom(seed));
-    const fronts = productFronts(cluster);
+    const fronts = productFrontends(cluster);
     for (const question of questionsOf(cluster, { inside: '10.200.0.250', outside: OUTSIDER })) {
       const [wanted, found] = [expected(cluster, question), answered(fronts, question)];
       seen.add(typeof wanted === 'string' ? wanted : 'served');
@@ -47,7 +47,7 @@ test(`with generated policies, the same ${CLUSTERS} clusters let each client rea
   const counts = { open: 0, closed: 0 };
   for (let seed = 1; seed <= CLUSTERS; seed++) {
     const [cluster, policies] = [generatedCluster(new SeededRandom(seed)), generatedPolicies(seed)];
-    const [fronts, passes] = [productFronts(cluster), rulesOfCluster(policies)];
+    const [fronts, passes] = [productFrontends(cluster), rulesOfCluster(policies)];
     for (const { question, wanted, isOfService } of guardedQuestions(cluster, policies)) {
       const ends = isOfService ? answered(fronts, question) : [`${question.address}:${question.port}`];
       const isOpen = (end: string) => {

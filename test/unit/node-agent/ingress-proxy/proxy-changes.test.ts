@@ -7,7 +7,7 @@ import { textsOf } from '../../../../node-agent/ingress-proxy/haproxy/proxy-file
 import type { RuntimeCommand } from '../../../../node-agent/ingress-proxy/haproxy/runtime-command.js';
 import { trialTexts } from '../../../../node-agent/ingress-proxy/haproxy/trial-texts.js';
 import type { RoutingTable } from '../../../../networking/proxy/routing-table.js';
-import { aService, anIngress, edgeTable, theEnds, tlsData } from '../../../harness/ingress-fixtures.js';
+import { aService, anIngress, routingTableOf, anEndpointSlice, tlsData } from '../../../harness/ingress-fixtures.js';
 
 const place = { addresses: ['127.0.0.1'], ownCertificate: 'OWN' };
 
@@ -33,10 +33,10 @@ function tableFor({ hosts = ['a.example'], pods = 1, secret, port = 8_080 }: Wor
     (host) => `{ host: ${host}, http: { paths: [{ path: /, pathType: Prefix, backend: ${backend} }] } }`,
   );
   const tls = secret ? 'tls: [{ hosts: [tls.example], secretName: own }]\n' : '';
-  return edgeTable({
+  return routingTableOf({
     ingresses: { 'shop/web': anIngress(`ingressClassName: troupe\n${tls}rules: [${rules.join(', ')}]`) },
     services: { 'shop/web': aService({ ports: PORTS }) },
-    ends: [{ ...theEnds('shop/web', pods), ports: ENDS }],
+    ends: [{ ...anEndpointSlice('shop/web', pods), ports: ENDS }],
     ...(secret && { secrets: { 'shop/own': secret } }),
   });
 }

@@ -3,7 +3,7 @@ import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-st
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';
 import { ask, feed as limits } from '../../../../schemas/limits.js';
 import { settle } from '../../../harness/manual-clock.js';
-import { FeedStage, Reader, told, TYPE } from './feed-stage.js';
+import { FeedStage, Reader, receivedEvents, TYPE } from './feed-stage.js';
 
 test('what several hosts commit is folded in by revision, with no read of the log', async (t) => {
   const stage = new FeedStage();
@@ -47,7 +47,7 @@ test('a lost event is read from the log a while after the next one came, once fo
   t.deepEqual(reader.names, ['a@2', 'b@3', 'c@4', 'd@5']);
   t.is(stage.logReads, 2);
   await settle();
-  t.deepEqual(told(sink), ['ADDED a@2', 'ADDED b@3', 'ADDED c@4', 'ADDED d@5']);
+  t.deepEqual(receivedEvents(sink), ['ADDED a@2', 'ADDED b@3', 'ADDED c@4', 'ADDED d@5']);
 });
 
 test('the loss of the last event is seen by the head, also if the first head is lost as well', async (t) => {
@@ -89,7 +89,7 @@ test('an event that comes twice, or late, changes nothing', async (t) => {
   await writer.put('a');
   await writer.put('a', { x: 'y' });
   await stage.clock.advance(1_000);
-  t.deepEqual(told(sink), ['ADDED a@2', 'MODIFIED a@3']);
+  t.deepEqual(receivedEvents(sink), ['ADDED a@2', 'MODIFIED a@3']);
   t.deepEqual(reader.names, ['a@3']);
 });
 
@@ -128,7 +128,7 @@ test('where the log no longer reaches back the type is loaded anew: views go on,
   await stage.clock.advance(limits.holeMs + 10);
   t.deepEqual(reader.names, ['last@2007', 'new@5', 'stays@3']);
   t.deepEqual(changes.sort(), ['added default/last true', 'added default/new true', 'deleted default/gone true']);
-  t.deepEqual(told(sink), ['ERROR 410']);
+  t.deepEqual(receivedEvents(sink), ['ERROR 410']);
   t.is(sink.ending, 'end');
 });
 
@@ -145,7 +145,7 @@ test('a restart that lost nothing disturbs no watch, and later versions are of t
   await stage.clock.advance(100);
   const generation = reader.cache.storeGeneration;
   t.true(generation > 0);
-  t.deepEqual(told(sink), ['ADDED a@2', `ADDED b@${generation * 1e12 + 3}`]);
+  t.deepEqual(receivedEvents(sink), ['ADDED a@2', `ADDED b@${generation * 1e12 + 3}`]);
   t.is(sink.ending, undefined);
 });
 
@@ -168,12 +168,12 @@ test('a restart that lost a tail ends exactly the watches that had seen it, and 
   await stage.clock.advance(100);
   t.deepEqual(ahead.names, ['a@2', 'c@3']);
   t.deepEqual(ahead.position, fresh.position);
-  t.deepEqual(told(lost).at(-1), 'ERROR 410');
-  t.deepEqual(told(kept), ['ADDED a@2']);
+  t.deepEqual(receivedEvents(lost).at(-1), 'ERROR 410');
+  t.deepEqual(receivedEvents(kept), ['ADDED a@2']);
   const resumed = await ahead.watch('resourceVersion=2');
-  t.deepEqual(told(resumed), [`ADDED c@${ahead.cache.storeGeneration * 1e12 + 3}`]);
+  t.deepEqual(receivedEvents(resumed), [`ADDED c@${ahead.cache.storeGeneration * 1e12 + 3}`]);
   const gone = await ahead.watch('resourceVersion=4');
-  t.deepEqual(told(gone), ['ERROR 410']);
+  t.deepEqual(receivedEvents(gone), ['ERROR 410']);
 });
 
 test('a watch that stood at the number where the cache stands after a loss has seen another history, and ends', async (t) => {
@@ -189,7 +189,7 @@ test('a watch that stood at the number where the cache stands after a loss has s
   await writer.put('kept');
   await stage.clock.advance(100);
   t.deepEqual(reader.names, ['kept@2']);
-  t.deepEqual(told(sink), ['ADDED lost@2', 'ERROR 410']);
+  t.deepEqual(receivedEvents(sink), ['ADDED lost@2', 'ERROR 410']);
 });
 
 test('a loss is seen without any commit, by the next head', async (t) => {

@@ -3,7 +3,7 @@ import type { LogEntry } from '../../../../runtime/snapshots/snapshot-store.js';
 import { encodeResourceVersion } from '../../../../schemas/meta/resource-version.js';
 import { fc } from '../../../harness/fast-check.js';
 import { settle } from '../../../harness/manual-clock.js';
-import { FeedStage, TYPE, told } from './feed-stage.js';
+import { FeedStage, TYPE, receivedEvents } from './feed-stage.js';
 
 type Step =
   | { kind: 'put' | 'remove'; name: string; fate: readonly number[] }
@@ -86,7 +86,7 @@ test('whatever the bus loses, delays or doubles, each watch is given exactly the
   await fc.assert(
     fc.asyncProperty(steps, async (taken) => {
       const { reader, watches, history } = await live(taken);
-      for (const { from, sink } of watches) t.deepEqual(told(sink), expected(history, from));
+      for (const { from, sink } of watches) t.deepEqual(receivedEvents(sink), expected(history, from));
       t.is(reader.cache.revision, history.at(-1)!.revision);
     }),
     { numRuns: 60, seed: 7 },
@@ -103,7 +103,7 @@ test('when the store also loses its tail, a watch is given exactly what survived
     fc.asyncProperty(steps, async (taken) => {
       const { stage, reader, watches, history } = await live(taken);
       for (const { from, sink } of watches) {
-        const events = told(sink);
+        const events = receivedEvents(sink);
         if (events.at(-1) === 'ERROR 410') {
           ended++;
           const versions = sink.events.slice(0, -1).map(({ object }) => Number(object.metadata.resourceVersion));

@@ -230,7 +230,7 @@ export class Reader {
 }
 
 /** `ADDED a@2` for each event; the resourceVersion as it is. */
-export const told = (sink: FakeSink): string[] =>
+export const receivedEvents = (sink: FakeSink): string[] =>
   sink.events.map(({ type, object }) =>
     type === 'ERROR'
       ? `ERROR ${object.code}`

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { sized } from '../../../../harness/test-size.js';
 import { blindfolds, companyBlindfolds, storageBlindfolds } from './blindfolds.js';
-import { Story } from './scenario.js';
+import { Scenario } from './scenario.js';
 
 const CASES = sized({ short: 8_000, long: 50_000 });
 const BOUND_WITH_EVICTIONS = sized({ short: 800, long: 4_000 });
@@ -25,7 +25,7 @@ test(`in ${CASES} cases no pod is bound, left waiting or refused in words other 
   const declines = new Map<string, number>();
   let [cases, bound] = [0, 0];
   for (let seed = 1; cases < CASES; seed++) {
-    const trial = await new Story(seed).tell();
+    const trial = await new Scenario(seed).tell();
     cases += trial.cases;
     bound += trial.bound;
     for (const [reason, pods] of trial.declines) declines.set(reason, (declines.get(reason) ?? 0) + pods);
@@ -48,7 +48,7 @@ test('where pods make room for others, none is evicted for nobody, none bound wh
   const violations: string[] = [];
   let [bound, evictions] = [0, 0];
   for (let seed = 1; bound < BOUND_WITH_EVICTIONS; seed++) {
-    const trial = await new Story(seed, {}, { preempts: true }).tell();
+    const trial = await new Scenario(seed, {}, { preempts: true }).tell();
     bound += trial.bound;
     evictions += trial.evictions;
     violations.push(...trial.violations.map((violation) => `seed ${seed}: ${violation}`));
@@ -63,7 +63,7 @@ test('where pods ask for volumes, each goes where these can be, and is told why 
   const declines = new Set<string>();
   let bound = 0;
   for (let seed = 1; bound < BOUND_WITH_VOLUMES; seed++) {
-    const trial = await new Story(seed, {}, { stores: true }).tell();
+    const trial = await new Scenario(seed, {}, { stores: true }).tell();
     bound += trial.bound;
     for (const [reason] of trial.declines) declines.add(reason);
     violations.push(...trial.violations.map((violation) => `seed ${seed}: ${violation}`));
@@ -81,7 +81,7 @@ const blind = [
 for (const [what, blindfold, options] of blind) {
   test(`a scheduler that doesn't see ${what} is noticed`, async (t) => {
     for (let seed = 1; seed <= SEEDS_TO_NOTICE_MAX; seed++) {
-      const { violations } = await new Story(seed, blindfold, options).tell();
+      const { violations } = await new Scenario(seed, blindfold, options).tell();
       if (violations.length === 0) continue;
       t.log(`seed ${seed}: ${violations[0]!.split('\n')[0]}`);
       return t.pass();

@@ -14,7 +14,7 @@ import { type Labels, less, type Namespace, type Node, type Pod, type PodSpec } 
 import { type Blindfold, Trial } from './trial.js';
 
 /** What pods do beside finding a place. */
-export interface StoryOptions {
+export interface ScenarioOptions {
   /** Evict others. */
   readonly preempts?: boolean;
   /** Ask for volumes. */
@@ -24,7 +24,7 @@ export interface StoryOptions {
 const WAVES = 3;
 const LEAVING = '2026-06-01T00:00:00Z';
 
-export class Story {
+export class Scenario {
   readonly trial: Trial;
   readonly #random: SeededRandom;
   readonly #families: Family[] = [];
@@ -33,7 +33,7 @@ export class Story {
   constructor(
     readonly seed: number,
     blindfold: Blindfold = {},
-    private readonly options: StoryOptions = {},
+    private readonly options: ScenarioOptions = {},
   ) {
     const { preempts = false } = options;
     const random = new SeededRandom(seed, 'placement');

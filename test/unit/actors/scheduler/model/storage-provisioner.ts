@@ -20,7 +20,7 @@ interface Kinds {
   csiNodes: CsiNode;
 }
 
-export class StorageKeeper {
+export class StorageProvisioner {
   #made = 0;
 
   constructor(private readonly store: FakeStore) {}

@@ -8,7 +8,7 @@ import { isGated, tally, whyNot } from '../../../../model/placement.js';
 import { refusal } from '../../../../model/volume-rules.js';
 import type { Recorded } from '../../controllers/fakes.js';
 import { Hall } from '../auction/hall.js';
-import { StorageKeeper } from './storage-provisioner.js';
+import { StorageProvisioner } from './storage-provisioner.js';
 
 export interface TrialOptions {
   readonly blindfold?: Blindfold;
@@ -41,7 +41,7 @@ export class Trial {
   cases = 0;
   bound = 0;
   evictions = 0;
-  readonly storage: StorageKeeper;
+  readonly storage: StorageProvisioner;
   readonly #hall: Hall;
   readonly #blindfold: Blindfold;
   readonly #judgesWords: boolean;
@@ -58,7 +58,7 @@ export class Trial {
     this.#judgesWords = !preempts;
     this.#blindfold = blindfold;
     this.#hall = new Hall(undefined, poolNodesMax);
-    this.storage = new StorageKeeper(this.#hall.store);
+    this.storage = new StorageProvisioner(this.#hall.store);
     this.#hall.heard = (event) => this.#heard(event);
     this.#hall.awarded = ({ pods }) => {
       if (this.#awarded.size === 0) queueMicrotask(() => this.#judgeAwards());

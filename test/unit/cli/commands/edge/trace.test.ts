@@ -2,7 +2,7 @@ import test from 'ava';
 import { formatProxyStatus } from '../../../../../cli/commands/edge/status-view.js';
 import { traceUrl } from '../../../../../cli/commands/edge/trace.js';
 import type { IngressProxyStatus } from '../../../../../networking/proxy/ingress-proxy-status.js';
-import { aService, anIngress, edgeTable, theEnds } from '../../../../harness/ingress-fixtures.js';
+import { aService, anIngress, routingTableOf, anEndpointSlice } from '../../../../harness/ingress-fixtures.js';
 
 const spec = `
 ingressClassName: troupe
@@ -12,10 +12,10 @@ rules:
   - host: api.example
     http: { paths: [{ path: /v1, pathType: Exact, backend: { service: { name: idle, port: { number: 8080 } } } }] }`;
 
-const table = edgeTable({
+const table = routingTableOf({
   ingresses: { 'shop/web': anIngress(spec) },
   services: { 'shop/web': aService(), 'shop/idle': aService() },
-  ends: [theEnds('shop/web', 2)],
+  ends: [anEndpointSlice('shop/web', 2)],
 });
 
 const told: IngressProxyStatus = {

@@ -1,14 +1,14 @@
 /** What a trace says of policies, against an independent reading of Kubernetes' documentation. A failure names its seed. */
 import test from 'ava';
 import { isAllowed, evaluatePolicies } from '../../../../../cli/commands/network/policy-verdict.js';
-import { picksOf } from '../../../../harness/any-fields.js';
+import { seededPick } from '../../../../harness/any-fields.js';
 import { aPolicyCluster, anAttempt } from '../../../../model/policy-cluster.js';
 import { mayConnect } from '../../../../model/policy-model.js';
 
 test('a trace lets pass what the documentation lets pass, in 1,000 clusters', (t) => {
   const [wrong, answers] = [new Array<string>(), new Set<boolean>()];
   for (let seed = 1; seed <= 1_000; seed++) {
-    const below = picksOf(seed);
+    const below = seededPick(seed);
     const cluster = aPolicyCluster(below);
     const sideAt = (address: string) => ({ address, pod: cluster.pods.find((pod) => pod.address === address) });
     for (const { from, to, target } of Array.from({ length: 10 }, () => anAttempt(below, cluster))) {

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { anyAccess, anyRbacObject, anyRbacObjects, anyUsers, idOf } from '../../../../harness/any-access.js';
-import { picksOf } from '../../../../harness/any-fields.js';
+import { seededPick } from '../../../../harness/any-fields.js';
 import { modelAllows } from '../../../../harness/rbac-model.js';
 import { RbacStage } from '../../../../harness/rbac-stage.js';
 
@@ -11,7 +11,7 @@ const objectsFirst = 30;
 test('10,000 generated requests are answered as the documentation says, while roles and bindings come and go', async (t) => {
   let allowed = 0;
   for (let seed = 1; seed <= clusters; seed++) {
-    const pick = picksOf(seed);
+    const pick = seededPick(seed);
     const objects = new Map(anyRbacObjects(pick, objectsFirst).map((object) => [idOf(object), object]));
     const stage = await RbacStage.with(...objects.values());
     const users = anyUsers(pick);

@@ -3,7 +3,7 @@ import test from 'ava';
 import { LoadedPolicies } from '../../../../../node-agent/network/policies/loaded-policies.js';
 import type { HeldAddress } from '../../../../../node-agent/network/policies/policy-rules.js';
 import { ANY_POLICY, memberItem, type PolicyItem, podItem } from '../../../../../networking/policies/policy-feed.js';
-import { picksOf } from '../../../../harness/any-fields.js';
+import { seededPick } from '../../../../harness/any-fields.js';
 
 /** Sets, maps and chains with what is in them. Refuses what nft refuses: to add what is there, to delete or mention what isn't. */
 class Table {
@@ -62,7 +62,7 @@ class Table {
 const SETS = ['pods_a', 'pods_b', 'ends_c'];
 
 test('after any changes the table is as if all had been loaded anew', (t) => {
-  const below = picksOf(7);
+  const below = seededPick(7);
   const [table, loaded] = [new Table(), new LoadedPolicies('t')];
   const items = new Map<string, PolicyItem>([[ANY_POLICY, true]]);
   let held: HeldAddress[] = [];

@@ -2,7 +2,7 @@
 import test from 'ava';
 import {
   linesBetween,
-  type LoadedEnd,
+  type LoadedEndpoint,
   serverAfter,
   serverName,
   serversIn,
@@ -20,7 +20,7 @@ UDP  0A60000A:0035 rr
 `;
 
 class Kernel {
-  readonly servers = new Map<string, VirtualServer & { readonly ends: Map<string, LoadedEnd> }>();
+  readonly servers = new Map<string, VirtualServer & { readonly ends: Map<string, LoadedEndpoint> }>();
 
   obey(lines: readonly string[]): void {
     for (const line of lines) {
@@ -35,7 +35,7 @@ class Kernel {
     }
   }
 
-  #changeEnd(verb: string, ends: Map<string, LoadedEnd>, rest: string, line: string): void {
+  #changeEnd(verb: string, ends: Map<string, LoadedEndpoint>, rest: string, line: string): void {
     const [, end = '', weight] = /^-r (\S+)(?: -m -w (\d))?$/.exec(rest)!;
     if ((verb === 'a') === ends.has(end)) throw new Error(`the kernel refuses ${line}`);
     if (verb === 'd') ends.delete(end);

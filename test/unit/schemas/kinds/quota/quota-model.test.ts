@@ -3,7 +3,7 @@ import { applyAccounting, chargesOf, findQuotaViolation } from '../../../../../s
 import { usageOf } from '../../../../../schemas/kinds/quota/object-usage.js';
 import { type ResourceQuota, additionalUsage, usedOf } from '../../../../../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
-import { picksOf } from '../../../../harness/any-fields.js';
+import { seededPick } from '../../../../harness/any-fields.js';
 import { modelDemand, ModelQuota, modelUsage, thousandthsOf } from '../../../../harness/quota-model.js';
 
 type Pick = (below: number) => number;
@@ -53,7 +53,7 @@ test('10,000 generated namespaces take of a quota what a slow model says', (t) =
   const hard = Object.fromEntries(HARD.map((name) => [name, '1']));
   const quota = { apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard } };
   for (let seed = 1; seed <= 10_000; seed++) {
-    const pick = picksOf(seed);
+    const pick = seededPick(seed);
     const objects = Array.from(
       { length: 1 + pick(4) },
       () => (pick(3) > 0 ? aPod(pick) : aService(pick)) as KubeObject,
@@ -105,7 +105,7 @@ function listsIn(why: string) {
 test('10,000 generated quotas take, refuse and give back writes as a slow model does', (t) => {
   const seen = { taken: 0, refused: 0, givenBack: 0, filled: 0 };
   for (let seed = 1; seed <= 10_000; seed++) {
-    const pick = picksOf(seed);
+    const pick = seededPick(seed);
     let quota = aQuota(pick);
     const model = new ModelQuota(inThousandths(quota.status!['hard']), inThousandths(quota.status!['used']), NOW_MS);
     for (const id of ['a', 'b', 'c']) {

@@ -1,14 +1,14 @@
 /** Whole lives of Jobs: what Kubernetes' conformance specs ask of them. */
 import test from 'ava';
 import { conditionOf } from '../../../../../../schemas/meta/conditions.js';
-import { type Ends, JobStage } from './job-stage.js';
+import { type ExitCodes, JobStage } from './job-stage.js';
 
-const succeed: Ends = () => 0;
-const fail: Ends = () => 1;
-const failOnce: Ends = (_, before) => (before === 0 ? 1 : 0);
-const failOdd: Ends = (index) => index % 2;
-const runOn: Ends = () => undefined;
-const succeedFirst: Ends = (index) => (index === 0 ? 0 : undefined);
+const succeed: ExitCodes = () => 0;
+const fail: ExitCodes = () => 1;
+const failOnce: ExitCodes = (_, before) => (before === 0 ? 1 : 0);
+const failOdd: ExitCodes = (index) => index % 2;
+const runOn: ExitCodes = () => undefined;
+const succeedFirst: ExitCodes = (index) => (index === 0 ? 0 : undefined);
 
 const indexed = { completionMode: 'Indexed', completions: 4, parallelism: 2 };
 const onExitCodes = { operator: 'In', values: [1] };
@@ -18,7 +18,7 @@ interface Life {
   readonly title: string;
   readonly spec: object;
   readonly pod?: object;
-  readonly ends: Ends;
+  readonly ends: ExitCodes;
   /** The reason and what the status says. */
   readonly gives: readonly [reason: string, status: object];
 }

@@ -9,17 +9,17 @@ const MERGE = { 'content-type': 'application/merge-patch+json' };
 const STEPS_MAX = 2_000;
 
 /** The exit code of a container, by its index and by how many have ended before it there; undefined for one that runs on. */
-export type Ends = (index: number, before: number) => number | undefined;
+export type ExitCodes = (index: number, before: number) => number | undefined;
 
 export class JobStage {
   readonly #ended = new Map<number, number>();
 
   private constructor(
     readonly api: ApiStage,
-    public ends: Ends,
+    public ends: ExitCodes,
   ) {}
 
-  static async start(t: { teardown(end: () => void): void }, ends: Ends, ...more: readonly string[]) {
+  static async start(t: { teardown(end: () => void): void }, ends: ExitCodes, ...more: readonly string[]) {
     const api = await ApiStage.start(t, { controllers: ['job-controller', ...more] });
     await api.ok('POST', '/api/v1/namespaces/default/serviceaccounts', { metadata: { name: 'default' } });
     return new JobStage(api, ends);
