@@ -2,11 +2,11 @@
  * `npm run bench [-- NAME…]` measures each figure and its baseline in the same run. `--write` also puts the table into
  * the documentation, and `--beside COMMIT` compares with another build instead.
  */
-import { parseArgs } from 'node:util';
+import { Command, InvalidArgumentError } from 'commander';
 import { type Figure, type Benchmark, tableOf } from './harness/report.js';
 import { describeMachine, resultsPage, splitPage, writeResults } from './harness/results-page.js';
 
-const parts: Readonly<Record<string, () => Promise<Benchmark>>> = {
+const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   api: async () => (await import('./benchmarks/api.js')).api,
   watch: async () => (await import('./benchmarks/watch.js')).watch,
   rollout: async () => (await import('./benchmarks/rollout.js')).rollout,
@@ -26,43 +26,71 @@ const parts: Readonly<Record<string, () => Promise<Benchmark>>> = {
   cluster: async () => (await import('./benchmarks/cluster.js')).cluster,
 };
 
-await main(process.argv.slice(2));
+interface Options {
+  readonly write?: true;
+  readonly beside?: string;
+  readonly limit?: number;
+}
 
-async function main(args: readonly string[]): Promise<void> {
-  const { values, positionals: asked } = parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: { beside: { type: 'string' }, limit: { type: 'string' }, write: { type: 'boolean', default: false } },
-  });
-  if (values.beside === undefined) return runParts(asked, values.write);
-  if (values.write) throw new Error('--write cannot be combined with --beside');
+const command: Command = new Command('npm run bench --')
+  .description('Measure Troupe and a baseline in the same run, and print a table of the results')
+  .argument('[names...]', `Benchmarks to run (default: all): ${Object.keys(benchmarks).join(', ')}`)
+  .option('--write', 'Also replace the table in docs/development/benchmarks.md')
+  .option('--beside <commit>', 'Compare with another commit or a built checkout; this mode has its own benchmark names')
+  .option('--limit <percent>', 'With --beside, fail if a figure is more than this much worse', parsePercent)
+  .addHelpText(
+    'after',
+    `
+Examples:
+  npm run bench -- api watch
+  npm run bench -- creates start --beside HEAD~1 --limit 3
+
+bench/README.md describes each benchmark and the BENCH_* environment variables.`,
+  )
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
+  .parse();
+
+await main(command.args, command.opts<Options>()).catch((error: Error) => {
+  process.stderr.write(`error: ${process.env['TROUPE_DEBUG'] ? error.stack : error.message}\n`);
+  process.exit(1);
+});
+
+async function main(names: readonly string[], { write, beside: commit, limit }: Options): Promise<void> {
+  if (commit === undefined) {
+    if (limit !== undefined) command.error('error: --limit requires --beside');
+    return runBenchmarks(names, write === true);
+  }
+  if (write) command.error('error: --write cannot be combined with --beside');
   const { beside } = await import('./beside/main.js');
   const { comparisons } = await import('./beside/comparisons.js');
-  const options = {
-    commit: values.beside,
-    limitPercent: values.limit === undefined ? undefined : Number(values.limit),
-  };
-  if (!areKnown(asked, comparisons)) return;
-  if (!(await beside(asked, options, (text) => process.stderr.write(`${text}\n`)))) process.exitCode = 1;
+  rejectUnknown(names, comparisons);
+  const isWithinLimit = await beside(names, { commit, limitPercent: limit }, (text) =>
+    process.stderr.write(`${text}\n`),
+  );
+  if (!isWithinLimit) process.exitCode = 1;
 }
 
-function areKnown(asked: readonly string[], known: object): boolean {
-  const unknown = asked.filter((name) => !Object.hasOwn(known, name));
-  if (unknown.length === 0) return true;
-  process.stderr.write(`no such part: ${unknown.join(', ')}; there are ${Object.keys(known).join(', ')}\n`);
-  process.exitCode = 2;
-  return false;
+function parsePercent(text: string): number {
+  if (text.trim() === '' || !Number.isFinite(Number(text)))
+    throw new InvalidArgumentError('Expected a number, such as 3.');
+  return Number(text);
 }
 
-async function runParts(asked: readonly string[], shouldWrite: boolean): Promise<void> {
-  if (!areKnown(asked, parts)) return;
+function rejectUnknown(names: readonly string[], known: object): void {
+  const unknown = names.filter((name) => !Object.hasOwn(known, name));
+  if (unknown.length > 0)
+    command.error(`error: unknown benchmark ${unknown.join(', ')}; valid names are ${Object.keys(known).join(', ')}`);
+}
+
+async function runBenchmarks(names: readonly string[], shouldWrite: boolean): Promise<void> {
+  rejectUnknown(names, benchmarks);
   if (shouldWrite) splitPage(resultsPage); // Fails before the run instead of after it.
   const results = new Map<string, readonly Figure[]>();
-  for (const name of asked.length > 0 ? asked : Object.keys(parts)) {
+  for (const name of names.length > 0 ? names : Object.keys(benchmarks)) {
     process.stderr.write(`${name} …\n`);
-    const part = await parts[name]!();
+    const benchmark = await benchmarks[name]!();
     try {
-      results.set(name, await part((text) => process.stderr.write(`  ${text}\n`)));
+      results.set(name, await benchmark((text) => process.stderr.write(`  ${text}\n`)));
     } catch (error) {
       process.stderr.write(`${name} failed: ${(error as Error).stack}\n`);
       results.set(name, [{ name: 'the benchmark failed', value: '' }]);
@@ -71,10 +99,10 @@ async function runParts(asked: readonly string[], shouldWrite: boolean): Promise
   }
   const machine = describeMachine();
   process.stdout.write(`\n${tableOf([...results.values()].flat())}\n\n${machine}\n`);
-  if (shouldWrite) writeResults(resultsPage, { command: commandLine(asked), machine, results });
+  if (shouldWrite) writeResults(resultsPage, { command: commandLine(names), machine, results });
 }
 
-function commandLine(asked: readonly string[]): string {
+function commandLine(names: readonly string[]): string {
   const settings = Object.entries(process.env).filter(([name]) => name.startsWith('BENCH_'));
-  return [...settings.map(([name, value]) => `${name}=${value}`), 'npm run bench --', ...asked, '--write'].join(' ');
+  return [...settings.map(([name, value]) => `${name}=${value}`), 'npm run bench --', ...names, '--write'].join(' ');
 }

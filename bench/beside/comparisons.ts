@@ -1,4 +1,4 @@
-/** What can be measured beside another build. */
+/** The benchmarks that can be compared with another build. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { unsharedPssKb } from '../../test/harness/unshared-memory.js';
 import { asUser, withWebhook } from './access-loads.js';
@@ -54,5 +54,5 @@ async function idleMemory(root: string): Promise<Measured> {
   await pause(settleMs);
   const pssMb = (unsharedPssKb([server.serverPid]) * 1_024) / 1e6;
   await server.kill();
-  return { 'idle memory, MB (PSS)': pssMb };
+  return { 'Idle memory, MB (PSS)': pssMb };
 }

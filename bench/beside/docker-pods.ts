@@ -63,9 +63,9 @@ export const startingPods: Comparison = {
         await pause(afterStartMs);
         const serverMs = serverCpu.usedMs - serverBeforeMs;
         return {
-          "a pod's start, ms until it runs": tookMs / podsOfTurn,
-          "a pod's start, ms of CPU of the server": serverMs / podsOfTurn,
-          "a pod's start, ms of CPU of server and engine": (serverMs + engineCpu.usedMs - engineBeforeMs) / podsOfTurn,
+          'Pod start, ms until Running': tookMs / podsOfTurn,
+          'Pod start, ms of server CPU': serverMs / podsOfTurn,
+          'Pod start, ms of server and Docker Engine CPU': (serverMs + engineCpu.usedMs - engineBeforeMs) / podsOfTurn,
         };
       },
       end: () => server.end(),
@@ -107,7 +107,7 @@ async function idleCost({ serverCpu }: DockerMachine, pid: number): Promise<Meas
   const beforeMs = serverCpu.usedMs;
   await pause(idleMs);
   return {
-    [`${podsMax} idle pods, ms of CPU a minute`]: serverCpu.usedMs - beforeMs,
+    [`${podsMax} idle pods, ms of CPU per minute`]: serverCpu.usedMs - beforeMs,
     [`${podsMax} idle pods, MB (PSS)`]: treeOf(pid).reduce((sum, one) => sum + memoryOf(one).pssMb, 0),
   };
 }

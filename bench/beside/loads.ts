@@ -139,7 +139,7 @@ export async function perUnit(server: ReleasedServer, work: () => Promise<number
 }
 
 export function done(count: number, failed: number): number {
-  if (failed > 0) throw new Error(`${failed} requests were refused`);
+  if (failed > 0) throw new Error(`${failed} requests were rejected`);
   return count;
 }
 

@@ -1,4 +1,7 @@
-/** `npm run bench -- PART… --beside COMMIT`: what today's build costs beside another commit's, in alternating rounds of one run. */
+/**
+ * `npm run bench -- NAME… --beside COMMIT` compares the cost of the current build with that of another commit, in
+ * alternating rounds of one run.
+ */
 import { median } from '../harness/distribution.js';
 import { type Figure, tableOf } from '../harness/report.js';
 import { inTurns } from '../harness/turns.js';
@@ -45,7 +48,7 @@ export async function beside(
   process.stdout.write(
     `\n${tableOf(
       compared.map((one) => figureOf(one, commit, limit)),
-      'the other',
+      'other build',
     )}\n`,
   );
   return compared.every(({ interval }) => verdictOf(interval, limit) === 'held');
@@ -105,11 +108,11 @@ function comparedOf(name: string, rounds: readonly Round[]): Compared {
 
 function figureOf({ name, other, own, ratios, interval }: Compared, commit: string, limit: number): Figure {
   const verdict = verdictOf(interval, limit);
-  const summary = `95 %: ${textOf(interval)}, ${ratios.length} rounds`;
+  const summary = `95 % interval: ${textOf(interval)}, ${ratios.length} rounds`;
   const notes = {
     'no result': 'no result: the interval is wider than 5 %',
-    broken: `the limit of ${limit.toFixed(2)} is broken`,
-    held: `the limit of ${limit.toFixed(2)} is held`,
+    broken: `the limit of ${limit.toFixed(2)} is exceeded`,
+    held: `within the limit of ${limit.toFixed(2)}`,
   };
   return {
     name,
@@ -121,6 +124,6 @@ function figureOf({ name, other, own, ratios, interval }: Compared, commit: stri
 }
 
 const progressOf = ({ name, ratios, interval }: Compared): string =>
-  `${name} ${ratios.at(-1)!.toFixed(3)}, so far ${textOf(interval)}`;
+  `${name} ${ratios.at(-1)!.toFixed(3)}, interval so far ${textOf(interval)}`;
 
 const textOf = ({ low, high }: Interval): string => `${low.toFixed(3)} to ${high.toFixed(3)}`;

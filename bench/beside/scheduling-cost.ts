@@ -34,7 +34,7 @@ export async function schedulingCost(root: string): Promise<Measured> {
       return done(count, failed);
     };
     const all = schedule(warmUp, 0).then(() => perUnit(server, () => schedule(measured, warmUp)));
-    return { [`SchedulingBasic, ${costUnit} a pod`]: await inTime(all) };
+    return { [`SchedulingBasic, ${costUnit} per pod`]: await inTime(all) };
   } finally {
     connection.close();
     await stopServerAndLoad(server, load);

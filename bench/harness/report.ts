@@ -1,4 +1,4 @@
-/** What a part has found, and how it is printed. */
+/** The figures that a benchmark reports, and their formatting. */
 export interface Figure {
   readonly name: string;
   /** With its unit. */

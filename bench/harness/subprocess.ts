@@ -1,4 +1,7 @@
-/** A part of a benchmark in a process of its own, so that load, bare limit and Troupe never share an event loop. */
+/**
+ * Runs a module of a benchmark in its own process, so that load generator, baseline and Troupe never share an event
+ * loop.
+ */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
@@ -27,7 +30,7 @@ export class Subprocess {
   /** One question at a time. Rejects with what went wrong over there. */
   ask<T>(message: unknown): Promise<T> {
     return new Promise((resolve, reject) => {
-      const gone = () => reject(new Error('the program ended before it answered'));
+      const gone = () => reject(new Error('the benchmark subprocess exited before it replied'));
       this.child.once('exit', gone);
       this.child.once('message', (reply: Reply) => {
         this.child.off('exit', gone);

@@ -45,7 +45,7 @@ export class TroupeServer {
     nodeFlags: more = [],
     upFlags = [],
   }: ServerOptions = {}): Promise<TroupeServer> {
-    if (!existsSync(program)) throw new Error(`${program} is missing: npm run build`);
+    if (!existsSync(program)) throw new Error(`${program} is missing; run npm run build`);
     const folder = data ?? newDataDirectory();
     const flags = [
       '--data',

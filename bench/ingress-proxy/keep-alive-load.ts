@@ -30,7 +30,7 @@ function client(port: number, request: string, untilMs: number, latenciesMs: num
     length ||= lengthOf(data.toString('latin1'));
     bytes += data.length;
     if (bytes < length) return;
-    if (bytes > length) return reject(new Error('an answer is longer than the first'));
+    if (bytes > length) return reject(new Error('a response is longer than the first one'));
     const nowMs = performance.now();
     latenciesMs.push(nowMs - sentMs);
     if (nowMs < untilMs) return ask();
@@ -44,6 +44,6 @@ function client(port: number, request: string, untilMs: number, latenciesMs: num
 function lengthOf(text: string): number {
   const head = text.indexOf('\r\n\r\n') + 4;
   const [, body] = /^HTTP\/1\.1 200 [^]*\r\ncontent-length: (\d+)\r\n/i.exec(text) ?? [];
-  if (head < 4 || body === undefined) throw new Error(`no page: ${text.slice(0, 200)}`);
+  if (head < 4 || body === undefined) throw new Error(`unexpected response: ${text.slice(0, 200)}`);
   return head + Number(body);
 }

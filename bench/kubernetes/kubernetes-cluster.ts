@@ -81,7 +81,7 @@ export class KubernetesCluster {
     const endMs = performance.now() + START_MAX_MS;
     while (!(await isThere(this.target, object))) {
       for (const [name, child] of this.#children)
-        if (hasEnded(child)) throw new Error(`${name} ended: ${readFileSync(this.#logOf(name), 'utf8').slice(-600)}`);
+        if (hasEnded(child)) throw new Error(`${name} exited: ${readFileSync(this.#logOf(name), 'utf8').slice(-600)}`);
       if (performance.now() > endMs) throw new Error(`Kubernetes has no ${object} after ${START_MAX_MS} ms`);
       await pause(LOOK_MS);
     }

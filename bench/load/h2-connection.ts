@@ -191,7 +191,7 @@ export class H2Connection {
       case TYPE.reset:
         throw new Error(`the server reset stream ${stream} with code ${bytes.readUInt32BE(start)}`);
       case TYPE.goAway:
-        throw new Error(`the server went away with code ${bytes.readUInt32BE(start + 4)}`);
+        throw new Error(`the server sent GOAWAY with code ${bytes.readUInt32BE(start + 4)}`);
     }
   }
 

@@ -98,7 +98,7 @@ const slice = (address: string) => ({
 
 async function allHave(): Promise<void> {
   for (const end = Date.now() + DEADLINE_MS; seen.size < NODES + 1; await pause(20))
-    if (Date.now() > end) throw new Error(`${NODES + 1 - seen.size} nodes never had ${wanted}`);
+    if (Date.now() > end) throw new Error(`${NODES + 1 - seen.size} nodes never received ${wanted}`);
 }
 
 async function measured(connection: H2Connection): Promise<Followed> {

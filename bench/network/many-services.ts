@@ -126,7 +126,7 @@ const loadMs = await noticed.msOf(() => tellAll(SERVICES));
 const changesMs: number[] = [];
 for (let i = 0; i < CHANGES; i++) changesMs.push(await noticed.msOf(() => changeOne(i * 100)));
 const fullMb = memoryMb();
-if (records.service('shop', 'web-5')?.ends.length !== 3) throw new Error('DNS has not heard of the Services');
+if (records.service('shop', 'web-5')?.ends.length !== 3) throw new Error('the DNS server did not receive the Services');
 await follower.stop();
 
 const nft = findExecutable('nft')!;

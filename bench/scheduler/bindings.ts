@@ -33,7 +33,8 @@ export class Bindings {
       let before = -1;
       const timer = setInterval(() => {
         const bound = this.bound(namespace);
-        if (bound === before) reject(new Error(`${bound} of ${count} pods in ${namespace} are bound, and no more`));
+        if (bound === before)
+          reject(new Error(`scheduling stalled with ${bound} of ${count} pods in ${namespace} bound`));
         before = bound;
       }, STUCK_MS);
       const done = () => {

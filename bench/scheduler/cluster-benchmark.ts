@@ -40,7 +40,7 @@ async function* roundsOf(hosts: number, rounds: number, pods: number): AsyncIter
 
 function told({ perSecond: rate, messages, cpuMs }: Round): string {
   const cpu = Object.entries(cpuMs).map(([part, ms]) => `${part} ${ms.toFixed(2)}`);
-  return `${perSecond(rate, 'pods')}, ${messages.toFixed(1)} messages a pod, ms of CPU a pod: ${cpu.join(', ')}`;
+  return `${perSecond(rate, 'pods')}, ${messages.toFixed(1)} messages per pod, ms of CPU per pod: ${cpu.join(', ')}`;
 }
 
 function figuresOf(one: readonly Round[], two: readonly Round[]): Figure[] {
@@ -52,14 +52,18 @@ function figuresOf(one: readonly Round[], two: readonly Round[]): Figure[] {
   const all = (cpuMs: Round['cpuMs']) => Object.values(cpuMs).reduce((sum, ms) => sum + ms, 0);
   return [
     {
-      name: `pods scheduled by two hosts, ${NODES} nodes`,
+      name: `Pods scheduled by two hosts, ${NODES} nodes`,
       value: perSecond(rate(two), 'pods'),
-      limit: `${perSecond(rate(one), 'pods')} by one`,
+      limit: `${perSecond(rate(one), 'pods')} (one host)`,
       ratio: rate(two) / rate(one),
-      note: 'aim: at least 0.80',
+      note: 'target: at least 0.80',
     },
-    { name: 'messages of NATS per pod, two hosts', value: messages(two), limit: `${messages(one)} with one` },
-    { name: 'CPU of the hosts per pod, two hosts', value: cpu(two, hosts), limit: `${cpu(one, hosts)} with one` },
-    { name: 'the same with gateway, agent, NATS, Redis', value: cpu(two, all), limit: `${cpu(one, all)} with one` },
+    { name: 'NATS messages per pod, two hosts', value: messages(two), limit: `${messages(one)} (one host)` },
+    { name: 'Host CPU time per pod, two hosts', value: cpu(two, hosts), limit: `${cpu(one, hosts)} (one host)` },
+    {
+      name: 'CPU time per pod including gateway, agent, NATS and Redis, two hosts',
+      value: cpu(two, all),
+      limit: `${cpu(one, all)} (one host)`,
+    },
   ];
 }

@@ -91,7 +91,7 @@ export class ClusterSetting {
     const pace = { inFlight: IN_FLIGHT };
     const run: PodRun = { target: this.#target, namespace: 'default', prefix, count, template, pace };
     const { sentAtMs, failed } = await this.#load.ask<PodResult>(run);
-    if (failed > 0) throw new Error(`${failed} creates were refused`);
+    if (failed > 0) throw new Error(`${failed} creates were rejected`);
     const tookMs = (await this.#lastBoundMs(`${prefix}-`, count)) - sentAtMs[0]!;
     await pause(2_000); // They begin to run.
     const afterMs = this.#cpuMs();

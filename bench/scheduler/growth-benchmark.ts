@@ -13,7 +13,7 @@ export async function growthBenchmark(options: BenchOptions, say: (text: string)
     for (const [i, nodes] of [SMALL, LARGE].entries()) {
       const { perSecond: rate, cpuMicros } = await roundOf({ workload: 'SchedulingBasic', nodes, isQuick });
       rates[i]!.push(rate);
-      say(`${nodes} nodes, round ${round}: ${perSecond(rate, 'pods')}, ${Math.round(cpuMicros)} µs of CPU a pod`);
+      say(`${nodes} nodes, round ${round}: ${perSecond(rate, 'pods')}, ${Math.round(cpuMicros)} µs of CPU per pod`);
     }
   }
   const [small, large] = rates;
@@ -23,7 +23,7 @@ export async function growthBenchmark(options: BenchOptions, say: (text: string)
       value: perSecond(median(large), 'pods'),
       limit: `${perSecond(median(small), 'pods')} at 5,000`,
       ratio: median(large.map((rate, i) => rate / small[i]!)),
-      note: 'aim: at least 0.70',
+      note: 'target: at least 0.70',
     },
   ];
 }

@@ -39,7 +39,7 @@ export async function httpBenchmark(options: BenchOptions, say: (text: string) =
     figureOf(
       `SchedulingBasic over HTTP/2, ${OFFERED_PER_SECOND} pods/s offered, 5,000 nodes`,
       offered,
-      'aim: p99 under 250 ms',
+      'target: p99 under 250 ms',
     ),
   ];
 }
@@ -85,7 +85,7 @@ async function roundOf(
     template,
     pace,
   } satisfies PodRun);
-  if (failed > 0) throw new Error(`${failed} creates were refused`);
+  if (failed > 0) throw new Error(`${failed} creates were rejected`);
   const boundAtMs = await waiting;
   const cpu = cpuMs(server.pid) - cpuBefore;
   const ends = Array.from(sentAtMs, (_, i) => boundAtMs.get(`${prefix}-${i}`)!);
@@ -105,6 +105,6 @@ function figureOf(name: string, rounds: readonly Round[], aim: string): Figure {
     value: perSecond(median(rounds.map((round) => round.perSecond)), 'pods'),
     p50: ms(median(each.map(({ p50 }) => p50))),
     p99: ms(median(each.map(({ p99 }) => p99))),
-    note: `${cpu} µs of CPU each, ${aim}`,
+    note: `${cpu} µs of CPU per pod, ${aim}`,
   };
 }

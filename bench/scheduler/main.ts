@@ -1,4 +1,6 @@
-/** `npm run bench:scheduler`: scheduler_perf's workloads by name, and what limits them. */
+/**
+ * `npm run bench:scheduler` runs the workloads of Kubernetes' scheduler_perf, and benchmarks of the scheduler's limits.
+ */
 import { availableParallelism, cpus } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { type Figure, tableOf } from '../harness/report.js';
@@ -19,16 +21,17 @@ const benchmarks: Readonly<Record<string, () => Promise<SchedulerBenchmark>>> = 
 await main(process.argv);
 
 async function main(argv: readonly string[]): Promise<void> {
-  const program = new Command('bench:scheduler')
-    .argument('[benchmarks...]', `of ${Object.keys(benchmarks).join(', ')}; all where none is named`, known(benchmarks))
-    .option(
-      '--workload <names>',
-      `of scheduler_perf, by commas: ${workloads.map(({ name }) => name).join(', ')}`,
-      names,
+  const program = new Command('npm run bench:scheduler --')
+    .description("Measure the scheduler with the workloads of Kubernetes' scheduler_perf")
+    .argument(
+      '[benchmarks...]',
+      `Benchmarks to run (default: all): ${Object.keys(benchmarks).join(', ')}`,
+      known(benchmarks),
     )
-    .option('--nodes <counts>', 'by commas', counts)
-    .option('--rounds <count>', 'the middle one is printed', count)
-    .option('--quick', 'one round of a tenth: whether it works, not how fast', false)
+    .option('--workload <names>', `Comma-separated workloads: ${workloads.map(({ name }) => name).join(', ')}`, names)
+    .option('--nodes <counts>', 'Comma-separated node counts (default: 500,5000)', counts)
+    .option('--rounds <count>', 'Number of rounds; the median is printed (default: 3)', count)
+    .option('--quick', 'Run one round at a tenth of the size, as a smoke test', false)
     .allowExcessArguments(false);
   program.parse([...argv]);
   const options = withDefaults(program.opts());
@@ -66,7 +69,7 @@ function withDefaults({ workload, nodes, rounds, quick }: Given): BenchOptions {
 
 function known(of: object) {
   return (name: string, before: readonly string[] = []) => {
-    if (!Object.hasOwn(of, name)) throw new InvalidArgumentError(`There are ${Object.keys(of).join(', ')}.`);
+    if (!Object.hasOwn(of, name)) throw new InvalidArgumentError(`Valid names are ${Object.keys(of).join(', ')}.`);
     return [...before, name];
   };
 }
@@ -74,7 +77,7 @@ function known(of: object) {
 function names(text: string): readonly string[] {
   const all = text.split(',');
   const unknown = all.find((one) => !workloads.some(({ name }) => name === one));
-  if (unknown !== undefined) throw new InvalidArgumentError(`There is no workload ${unknown}.`);
+  if (unknown !== undefined) throw new InvalidArgumentError(`Unknown workload ${unknown}.`);
   return all;
 }
 
@@ -84,6 +87,6 @@ function counts(text: string): readonly number[] {
 
 function count(text: string): number {
   const value = Number(text);
-  if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('It is a whole number from 1.');
+  if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('Expected a positive integer.');
   return value;
 }

@@ -12,7 +12,11 @@ export async function memoryBenchmark(): Promise<readonly Figure[]> {
     const bytes = await program.ask<number>(run);
     await program.end();
     return [
-      { name: 'memory per node in a bidder, 50 images', value: `${Math.round(bytes)} bytes`, note: 'aim: under 4 kB' },
+      {
+        name: 'Bidder memory per node with 50 images',
+        value: `${Math.round(bytes)} bytes`,
+        note: 'target: under 4 kB',
+      },
     ];
   } finally {
     await program.stop();

@@ -25,18 +25,18 @@ export async function placementBenchmark(
 ): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
   for (const { most, ...run } of runs) {
-    const name = `${run.template}, ${run.group.toLocaleString('en-US')} pods a call`;
+    const name = `${run.template}, ${run.group.toLocaleString('en-US')} pods per call`;
     const rounds = await roundsOf({ ...run, pods: options.isQuick ? run.pods / 10 : run.pods }, options.rounds);
     const ratio = median(rounds.map(({ oursMicros, bareMicros }) => oursMicros / bareMicros));
     const value = micros(median(rounds.map(({ oursMicros }) => oursMicros)));
     const bare = micros(median(rounds.map(({ bareMicros }) => bareMicros)));
-    say(`${name}: ${value}, bare ${bare}`);
+    say(`${name}: ${value}, baseline ${bare}`);
     figures.push({
-      name: `placement work per pod, 5,000 nodes: ${name}`,
+      name: `Placement time per pod, 5,000 nodes: ${name}`,
       value,
-      limit: `${bare} scan with sampling`,
+      limit: `${bare} (plain scan with sampling)`,
       ratio,
-      note: `aim: at most ${most}`,
+      note: `target: at most ${most}`,
     });
   }
   return figures;

@@ -127,7 +127,7 @@ class Hall {
       const labelsOf = (node: string) => cluster.locations.nodes.get(node)?.labels;
       mergeByRules(offers, pods.length, rules, labelsOf, chance, ({ bidder, node }) => win(bidder, node));
     } else for (const { bidder, node } of mergeOffers(offers, pods.length, chance)) win(bidder, node);
-    if (won === 0) throw new Error(`nobody takes pods like ${first.key}`);
+    if (won === 0) throw new Error(`no node accepts pods like ${first.key}`);
     return won;
   }
 }

@@ -26,7 +26,7 @@ export interface WorkloadResult {
 /** After a failure the parent starts another process. */
 answerParent(async ({ workload, nodes, isQuick }: WorkloadRun): Promise<WorkloadResult> => {
   const found = workloads.find(({ name }) => name === workload);
-  if (!found) throw new Error(`no such workload: ${workload}`);
+  if (!found) throw new Error(`unknown workload ${workload}`);
   if (!isQuick) await inCluster(WARM_UP);
   const plan = found.plan(nodes);
   return inCluster(isQuick ? shortened(plan) : plan);

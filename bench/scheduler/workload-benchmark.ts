@@ -32,7 +32,7 @@ async function figureOf(
       const result = await roundOf({ workload: workload.name, nodes, isQuick });
       results.push(result);
       say(
-        `${name}, round ${round}: ${perSecond(result.perSecond, 'pods')}, ${Math.round(result.cpuMicros)} µs of CPU a pod, p99 ${ms(result.latencyMs.p99)}`,
+        `${name}, round ${round}: ${perSecond(result.perSecond, 'pods')}, ${Math.round(result.cpuMicros)} µs of CPU per pod, p99 ${ms(result.latencyMs.p99)}`,
       );
     }
   } catch (error) {
@@ -50,8 +50,8 @@ async function figureOf(
     p99: ms(median(results.map(({ latencyMs }) => latencyMs.p99))),
     note: [
       `${results[0]!.pods} pods`,
-      `${Math.round(median(results.map(({ cpuMicros }) => cpuMicros)))} µs of CPU each`,
-      ...(aim === undefined ? [] : [`aim ${aim.toLocaleString('en-US')}`]),
+      `${Math.round(median(results.map(({ cpuMicros }) => cpuMicros)))} µs of CPU per pod`,
+      ...(aim === undefined ? [] : [`target ${aim.toLocaleString('en-US')}`]),
     ].join(', '),
   };
 }

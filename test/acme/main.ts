@@ -1,4 +1,7 @@
-/** `npm run check:acme`: cert-manager as its makers ship it, and pebble, with which Let's Encrypt tests its clients. Builds both, and runs the test that has them. */
+/**
+ * `npm run check:acme` builds cert-manager and Pebble, the ACME test server of Let's Encrypt, and runs the test that
+ * uses them.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +19,7 @@ const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const programs = path.join(buildFolder, 'acme-programs');
 
 if (!onPath('go') || process.getuid?.() !== 0) {
-  process.stderr.write('troupe: this takes root, and Go 1.26 or newer\n');
+  process.stderr.write('troupe: this check requires root and Go 1.26 or later\n');
   process.exit(1);
 }
 mkdirSync(programs, { recursive: true });

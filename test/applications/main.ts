@@ -1,6 +1,7 @@
 /**
- * `npm run check:applications -- 3`: a guestbook, a shop of ten services and a database of three run on a lab of so many machines, as their manifests are, and find each other by
- * their names. So do charts that Helm installs, and an adapter of metrics where there is Go. `-- 3 redis adapter` names some of them.
+ * `npm run check:applications -- 3` runs applications from unmodified manifests on a lab with that many machines: a
+ * guestbook, a shop of ten services and a database with three replicas, which all rely on cluster DNS. It also installs
+ * Helm charts and, if Go is available, a metrics adapter. `-- 3 redis adapter` selects applications.
  */
 import Docker from 'dockerode';
 import type { Lab } from '../../tools/lab/lab.js';
@@ -57,7 +58,8 @@ async function database(k: KubectlSession): Promise<void> {
   await patiently(k, 'rollout status statefulset/db');
   const { items } = await k.get('pods -l app=db');
   const nodes = new Set(items.map(({ spec }: { spec: { nodeName: string } }) => spec.nodeName));
-  if (nodes.size !== Math.min(machines, 3)) throw new Error(`the database is on ${nodes.size} machines alone`);
+  if (nodes.size !== Math.min(machines, 3))
+    throw new Error(`the database replicas are spread over only ${nodes.size} nodes`);
   const redis = (pod: string, ...words: readonly string[]) => k.ok(['exec', pod, '--', 'redis-cli', ...words]);
   const order = ['sh', '-c', '(echo set order 42; echo wait 2 1000) | redis-cli'];
   await until(
@@ -92,10 +94,11 @@ const applications: Readonly<Record<string, Application>> = {
 
 await checkInLab(machines, async (lab, progress) => {
   const unknown = asked.find((name) => !(name in applications));
-  if (unknown !== undefined) throw new Error(`${unknown} is none of ${Object.keys(applications).join(', ')}`);
+  if (unknown !== undefined)
+    throw new Error(`unknown application ${unknown}; valid names are ${Object.keys(applications).join(', ')}`);
   const why = whyNoServers();
   if (why !== undefined) throw new Error(why);
-  await progress.step('Making images', async () => {
+  await progress.step('Building images', async () => {
     for (const { docker } of lab.machines) {
       await ensureTestImage(new Docker(docker));
       await makeServerImages(new Docker(docker));
@@ -104,8 +107,8 @@ await checkInLab(machines, async (lab, progress) => {
   for (const [name, { use, whyNot }] of Object.entries(applications)) {
     if (asked.length > 0 && !asked.includes(name)) continue;
     if (whyNot === undefined)
-      await progress.step(`Using the ${name}`, async () => use(await inNamespace(lab, name), lab));
-    else progress.say(`The ${name} is skipped: ${whyNot}.`);
+      await progress.step(`Testing ${name}`, async () => use(await inNamespace(lab, name), lab));
+    else progress.say(`Skipping ${name}: ${whyNot}.`);
   }
   return true;
 });

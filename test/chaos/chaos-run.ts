@@ -1,4 +1,4 @@
-/** One run: a cluster, clients, faults one after the other, and in the end the verdict. */
+/** One chaos run: starts a cluster and clients, injects the faults of a scenario, and returns the verdict. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 import { Verdict } from './check/verdict.js';
@@ -52,7 +52,7 @@ export async function chaosRun(options: RunOptions, story: (scene: RunScene) => 
     await beacons.make();
     await census.learn();
     await census.untilSettled(size.hosts);
-    diary.tell(`${size.hosts} hosts own ${census.shards} shards; ${options.traffic.writers} writers begin`);
+    diary.tell(`${size.hosts} hosts own ${census.shards} shards; ${options.traffic.writers} writers start`);
     await traffic.start();
     await pause(calmMs);
     await story(scene).catch((error: Error) => verdict.broken('the cluster recovers by itself', error.message));
@@ -60,7 +60,7 @@ export async function chaosRun(options: RunOptions, story: (scene: RunScene) => 
     await traffic.finish();
     for (const { process } of cluster.members)
       if (process.hasCrashed)
-        verdict.broken('processes end only when they are told to', `${process.name}: ${process.output.slice(-2_000)}`);
+        verdict.broken('no process exits unexpectedly', `${process.name}: ${process.output.slice(-2_000)}`);
     log = hostLog();
     return { verdict, diary, scene };
   } finally {

@@ -1,6 +1,8 @@
 /**
- * `npm run check:chaos…`: a cluster of real processes, clients at work, faults, and in the end a report and an exit code. `… [STORY] [FAULT…]`, by the environment:
- * TROUPE_CHAOS_SEED, TROUPE_CHAOS_MINUTES (30), TROUPE_CHAOS_PAIRS (0.25: the share of faults beside which another one is done), TROUPE_CHAOS_COUNT (of kills: 100, of rolls: 20, of pods: 2000).
+ * `npm run check:chaos…` injects faults into a cluster of real processes under client load, prints a report, and exits
+ * with 1 if the run failed. Arguments: `[SCENARIO] [FAULT…]`. Environment: TROUPE_CHAOS_SEED, TROUPE_CHAOS_MINUTES
+ * (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and TROUPE_CHAOS_COUNT (100
+ * kills, 20 restarts or 2000 pods).
  */
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
@@ -23,7 +25,7 @@ const count = (otherwise: number) => setting('TROUPE_CHAOS_COUNT', otherwise);
 const seed = setting('TROUPE_CHAOS_SEED', Math.floor(Math.random() * 1_000_000));
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 
-const stories: Readonly<Record<string, () => Scenario>> = {
+const scenarios: Readonly<Record<string, () => Scenario>> = {
   'by-chance': () => randomFaults(setting('TROUPE_CHAOS_MINUTES', 30), names, setting('TROUPE_CHAOS_PAIRS', 0.25)),
   kills: () => kills(count(100)),
   rolls: () => rolls(count(20)),
@@ -35,14 +37,15 @@ const stories: Readonly<Record<string, () => Scenario>> = {
 };
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130)); // Processes of the cluster end with this one.
-process.exit((await (name === 'fence' ? fence() : tell())) ? 0 : 1);
+process.exit((await (name === 'fence' ? fence() : runScenario())) ? 0 : 1);
 
-async function tell(): Promise<boolean> {
-  const story = stories[name]?.();
-  if (!story) throw new Error(`no story is called ${name}; there are ${Object.keys(stories).join(', ')}, fence`);
-  say(`seed ${seed}: ${story.about}`);
-  const { size, traffic } = story;
-  const result = await chaosRun({ seed, size, traffic, say }, story.act);
+async function runScenario(): Promise<boolean> {
+  const scenario = scenarios[name]?.();
+  if (!scenario)
+    throw new Error(`unknown scenario ${name}; valid names are ${Object.keys(scenarios).join(', ')}, fence`);
+  say(`seed ${seed}: ${scenario.about}`);
+  const { size, traffic } = scenario;
+  const result = await chaosRun({ seed, size, traffic, say }, scenario.act);
   say(reportOf(result));
   return isGood(result);
 }
@@ -53,6 +56,10 @@ async function fence(): Promise<boolean> {
   const blind = await runOfMutants('blind-host', seed, say);
   say(reportOf(blind));
   const isProven = unfenced.verdict.count > 0 && blind.verdict.count === 0;
-  say(isProven ? 'PROVEN: the fence holds a blind host off, and the checks notice where it is missing' : 'NOT PROVEN');
+  say(
+    isProven
+      ? 'PASSED: fencing stops a host that misses the loss of its shards, and the checks detect when fencing is removed'
+      : 'FAILED: expected violations without fencing, and none with it',
+  );
   return isProven;
 }

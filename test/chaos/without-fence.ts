@@ -1,4 +1,7 @@
-/** `npm run check:chaos-fence`: hosts that don't notice that they have lost their shards. With the fence nothing happens; without it the checks must find something. */
+/**
+ * `npm run check:chaos-fence` runs hosts that do not notice that they have lost their shards. With fencing there must
+ * be no violation; without it, the checks must find one.
+ */
 import { fileURLToPath } from 'node:url';
 import { setTimeout as pause } from 'node:timers/promises';
 import { chaosRun, type RunResult, type RunScene } from './chaos-run.js';

@@ -1,4 +1,7 @@
-/** `npm run check:csi`: storage as vendors ship it. Builds the driver with which Kubernetes tests itself and the usual sidecars, and runs the tests that have them. */
+/**
+ * `npm run check:csi` builds the CSI driver of Kubernetes' own tests and the standard sidecars, and runs the tests that
+ * use them.
+ */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
@@ -22,7 +25,7 @@ const root = path.resolve(buildFolder, '..');
 const programs = path.join(buildFolder, 'csi-programs');
 
 if (!onPath('go') || process.getuid?.() !== 0) {
-  process.stderr.write('troupe: this takes root, and Go 1.26 or newer\n');
+  process.stderr.write('troupe: this check requires root and Go 1.26 or later\n');
   process.exit(1);
 }
 mkdirSync(programs, { recursive: true });

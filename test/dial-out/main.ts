@@ -1,6 +1,7 @@
 /**
- * `npm run check:dial-out`: a lab of three machines, of which two can only dial out: first behind firewalls that refuse what they didn't begin, then without any way to each other.
- * Pods of all must reach each other.
+ * `npm run check:dial-out` starts a lab of three machines, two of which can only open outbound connections: first
+ * behind firewalls that drop inbound connections, then also without a route to each other. Pods on all machines must
+ * reach each other.
  */
 import { spawnSync } from 'node:child_process';
 import Docker from 'dockerode';
@@ -71,14 +72,14 @@ async function behindFirewalls(lab: Lab, progress: Progress): Promise<boolean> {
     const ways = lab.machines.map(({ pid }) => waysOf(run(pid!, ['ip', 'route', 'show', 'proto', '84'])));
     const isGood = ways.every((seen) => seen === way);
     const seconds = Math.round((Date.now() - start) / 1_000);
-    progress.say(`${isGood ? '✓' : '✗'} ${what}: pods reach each other after ${seconds} s, by ${ways.join(' | ')}`);
+    progress.say(`${isGood ? '✓' : '✗'} ${what}: pods reach each other after ${seconds} s, via ${ways.join(' | ')}`);
     return isGood;
   };
   const isPlain = await reach('on one network', 'eth eth');
   for (const { pid } of lab.machines.slice(1)) run(pid!, [NFT, '-f', '-'], firewall);
-  const isSealed = await reach('two machines refuse what they did not begin', 'wg wg');
+  const isSealed = await reach('two machines drop inbound connections', 'wg wg');
   run(String(lab.network.pid), [NFT, '-f', '-'], wall);
-  return (await reach('these two have no way to each other', 'wg wg')) && isPlain && isSealed;
+  return (await reach('these two cannot reach each other', 'wg wg')) && isPlain && isSealed;
 }
 
 /** Over which kind of interface each other machine's pods are reached. */

@@ -1,6 +1,7 @@
 /**
- * `npm run check:gateway`: the Gateway API's own conformance suite. Builds it and the server that its pods run, and runs it against a Troupe with a Docker Engine of its own.
- * `-- HTTPRouteWeight` runs one of its tests; what begins with `-` goes to the suite.
+ * `npm run check:gateway` builds the Gateway API conformance suite and its echo server, and runs the suite against a
+ * Troupe with its own Docker Engine. `-- HTTPRouteWeight` runs one test. Arguments that start with `-` are passed to
+ * the suite.
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
@@ -12,7 +13,7 @@ const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const programs = path.join(buildFolder, 'gateway-api-programs');
 
 if (!onPath('go') || process.getuid?.() !== 0) {
-  process.stderr.write('troupe: this takes root, and Go 1.26 or newer\n');
+  process.stderr.write('troupe: this check requires root and Go 1.26 or later\n');
   process.exit(1);
 }
 buildSuite(path.join(programs, 'suite'));

@@ -22,7 +22,7 @@ export async function checkInLab(
 }
 
 async function run(machines: number, check: Parameters<typeof checkInLab>[1], progress: Progress): Promise<boolean> {
-  if (process.getuid?.() !== 0) throw new Error('this starts a lab, which takes root');
+  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
   const [nats, redis] = [await server('nats-server', progress), await server('redis-server', progress)];
   const kubectl = await ensureKubectl(path.join(buildFolder, 'kubectl'), progress);
   if (kubectl.kind === 'absent') throw new Error(kubectl.why);

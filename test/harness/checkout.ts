@@ -1,5 +1,5 @@
 /** Checks out and builds another commit of this repository in a temporary directory. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -14,7 +14,7 @@ export const buildOf = (from: string, say: (text: string) => void): string =>
 
 /** The directory is deleted at exit. Throws if the commit does not exist or does not build. */
 function checkOut(commit: string, say: (text: string) => void): string {
-  const hash = git('rev-parse', '--verify', '--end-of-options', `${commit}^{commit}`).toString().trim();
+  const hash = resolveCommit(commit);
   const root = mkdtempSync(path.join(tmpdir(), 'troupe-beside-'));
   process.once('exit', () => rmSync(root, { recursive: true, force: true }));
   execFileSync('tar', ['-x', '-C', root], { input: git('archive', hash) });
@@ -22,6 +22,18 @@ function checkOut(commit: string, say: (text: string) => void): string {
   say(`building ${hash.slice(0, 7)}`);
   execFileSync(process.execPath, [path.join(root, 'cli', 'bootstrap.cjs'), 'build'], { stdio: ['ignore', 2, 2] });
   return root;
+}
+
+function resolveCommit(commit: string): string {
+  const args = ['rev-parse', '--quiet', '--verify', '--end-of-options', `${commit}^{commit}`];
+  const { status, stdout, error } = spawnSync('git', args, {
+    cwd: ownRoot,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 2],
+  });
+  if (error) throw error;
+  if (status !== 0) throw new Error(`${commit} is neither a commit of this repository nor a built checkout`);
+  return stdout.trim();
 }
 
 /** Whether a package is a direct dependency does not affect what is installed. */

@@ -162,7 +162,7 @@ export class LifecycleClients {
   async #acknowledged(): Promise<void> {
     const sinceMs = Number(process.hrtime.bigint()) / 1e6;
     for (const endMs = Date.now() + PATIENCE_MS; !this.#outside().some(({ fromMs }) => fromMs > sinceMs); )
-      if (Date.now() > endMs) throw new Error(`nothing was acknowledged for ${PATIENCE_MS / 1_000} s`);
+      if (Date.now() > endMs) throw new Error(`no write was acknowledged for ${PATIENCE_MS / 1_000} s`);
       else await pause(50);
   }
 

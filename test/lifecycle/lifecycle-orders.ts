@@ -1,4 +1,4 @@
-/** The steps of a life in orders that seeds give, under the eyes of clients on all sides. */
+/** Runs the lifecycle steps in orders chosen by seeds, while clients on every machine and outside check the cluster. */
 import type { ClusterClient } from '../../client/cluster-client.js';
 import type { Progress } from '../../server/process/progress.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
@@ -36,7 +36,7 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   const verdicts: StepVerdict[] = [];
   try {
     for (let order = 0; order < orders; order++) {
-      progress.say(`Order ${order + 1} of ${orders}, seed ${seed + order}`);
+      progress.say(`Sequence ${order + 1} of ${orders}, seed ${seed + order}`);
       for (const step of stepsOf(cluster, new SeededRandom(seed + order, 'life'))) {
         if (!only.test(step.name)) continue;
         await wellAgain(cluster.control);
@@ -60,7 +60,7 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
 
 function saidOf({ written, lost, stale, pauseMs, slowestMs, failed }: StepVerdict): string {
   const refused = [...failed].map(([answer, count]) => `${answer} × ${count}`).join(', ');
-  const slow = `no write for ${Math.round(pauseMs)} ms, the slowest took ${Math.round(slowestMs)} ms`;
+  const slow = `writes paused for ${Math.round(pauseMs)} ms, the slowest took ${Math.round(slowestMs)} ms`;
   return `${written} writes acknowledged, ${lost.length} lost, ${stale} stale reads; ${slow}${refused && `; failed: ${refused}`}`;
 }
 
@@ -68,5 +68,5 @@ function summaryOf(verdicts: readonly StepVerdict[]): string {
   const pauses = verdicts.map(({ pauseMs }) => Math.round(pauseMs)).toSorted((a, b) => a - b);
   const sum = (of: (verdict: StepVerdict) => number) => verdicts.reduce((total, verdict) => total + of(verdict), 0);
   const [median, longest] = [pauses[Math.floor(pauses.length / 2)], pauses.at(-1)];
-  return `${verdicts.length} steps, ${sum(({ written }) => written)} writes acknowledged, ${sum(({ lost }) => lost.length)} lost, ${sum(({ stale }) => stale)} stale reads; no write for: median ${median} ms, longest ${longest} ms`;
+  return `${verdicts.length} steps, ${sum(({ written }) => written)} writes acknowledged, ${sum(({ lost }) => lost.length)} lost, ${sum(({ stale }) => stale)} stale reads; write pauses: median ${median} ms, longest ${longest} ms`;
 }

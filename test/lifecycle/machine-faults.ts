@@ -72,7 +72,7 @@ function parentOf(pid: string): number {
 function cable({ network }: BareLab, { plan }: LabMachine, ...to: readonly string[]): void {
   const line = [`--net=/proc/${network.pid}/ns/net`, 'ip', 'link', 'set', plan.name, ...to];
   const { status, stderr } = spawnSync('nsenter', line, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`the cable of ${plan.name}: ${stderr}`);
+  if (status !== 0) throw new Error(`failed to change the network link of ${plan.name}: ${stderr}`);
 }
 
 const WELL_WITHIN_MS = 120_000;
@@ -95,5 +95,5 @@ export async function wellAgain(machines: readonly LabMachine[]): Promise<LabMac
     );
     if (at >= 0) return machines[at]!;
   }
-  throw new Error(`the store has not its copies after ${WELL_WITHIN_MS / 1_000} s`);
+  throw new Error(`the Redis replicas are not in sync after ${WELL_WITHIN_MS / 1_000} s`);
 }

@@ -1,6 +1,7 @@
 /**
- * `npm run check:life -- 3`: the life of a cluster on four machines of a lab, under writes: `init`, two `join`s of control machines and one by the line that `init` printed, the steps of
- * lifecycle-steps.ts in so many orders, and `reset`. After each step every acknowledged write must be there, and all nodes ready.
+ * `npm run check:life -- 3` tests the lifecycle of a cluster on four lab machines, under writes: `init`, two
+ * control-plane joins, one join with the command that `init` printed, the steps of lifecycle-steps.ts in that many
+ * random orders, and `reset`. After each step, every acknowledged write must exist and all nodes must be ready.
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,11 +25,11 @@ const READY_MS = 120_000;
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();
 const command = new Command('npm run check:life --')
-  .description('Lives the life of a cluster on four machines of a lab.')
-  .argument('[orders]', 'in how many orders its steps are taken', Number, 3)
-  .option('--seed <number>', 'of the first order', Number, 1)
-  .option('--only <pattern>', 'steps whose names it matches, such as upgrade|restore', '')
-  .option('--simulated', "runs no containers, which saves the machines' engines")
+  .description('Test failures, upgrades and restores of a cluster on four lab machines, under writes')
+  .argument('[orders]', 'Number of random sequences of the steps', Number, 3)
+  .option('--seed <number>', 'Seed of the first sequence', Number, 1)
+  .option('--only <pattern>', 'Run only the steps whose names match, such as upgrade|restore', '')
+  .option('--simulated', 'Simulate containers instead of starting a Docker Engine per machine')
   .parse();
 const [orders] = command.processedArgs as [number];
 const { seed, only, simulated } = command.opts<{ seed: number; only: string; simulated?: true }>();
@@ -38,7 +39,7 @@ interface NodeList {
 }
 
 async function main(): Promise<boolean> {
-  if (process.getuid?.() !== 0) throw new Error('this starts a lab, which takes root');
+  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
   if (etcd.kind === 'absent') throw new Error(etcd.why);
   const programFolders = [path.dirname(etcd.binary)];
@@ -82,7 +83,7 @@ async function live(lab: BareLab): Promise<boolean> {
   await step('join on m2', () => mustRunOn(m2, 'join', token, ...runtime), 2);
   await step('join on m3', () => mustRunOn(m3, 'join', token, ...runtime), 3);
   await step(
-    'join on m4, by the line that init printed',
+    'join on m4, with the command that init printed',
     () => mustRunOn(m4, 'join', parseJoinToken(printed), ...runtime),
     4,
   );
@@ -116,7 +117,7 @@ function keepLogs({ machines }: BareLab): void {
       for (const name of readdirSync(from).filter((one) => one.endsWith('.log')))
         cpSync(path.join(from, name), path.join(folder, machine.plan.name, name));
     }
-  progress.say(`  the logs of that time are in ${folder}`);
+  progress.say(`  the logs are saved in ${folder}`);
 }
 
 /** The kubeconfig of the first machine, as it leads there from outside of the lab. */
@@ -140,7 +141,7 @@ async function allReady(client: ClusterClient, count: number): Promise<void> {
     const isReady = ({ status }: NodeList['items'][0]) =>
       status.conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True');
     if (items.length === count && items.every(isReady)) return;
-    if (Date.now() > endMs) throw new Error(`after ${READY_MS / 1000} s not all of ${count} nodes are ready`);
+    if (Date.now() > endMs) throw new Error(`fewer than ${count} nodes are ready after ${READY_MS / 1000} s`);
   }
 }
 

@@ -39,7 +39,7 @@ export class Writer {
   async look(): Promise<{ written: number; lost: readonly string[]; pauseMs: number }> {
     const before = this.#acknowledged.size;
     for (const endMs = Date.now() + PATIENCE_MS; this.#acknowledged.size === before; await pause(EVERY_MS))
-      if (Date.now() > endMs) throw new Error(`nothing was acknowledged for ${PATIENCE_MS / 1000} s`);
+      if (Date.now() > endMs) throw new Error(`no write was acknowledged for ${PATIENCE_MS / 1000} s`);
     const known = [...this.#acknowledged];
     const { items } = await this.client.get<{ items: readonly { metadata: { name: string } }[] }>(CONFIG_MAPS);
     const there = new Set(items.map(({ metadata }) => metadata.name));

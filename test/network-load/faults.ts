@@ -40,7 +40,7 @@ function textOf(file: string): string {
 export function plug({ network }: Lab, { plan }: LabMachine, way: 'up' | 'down'): void {
   const line = ['-n', '-t', String(network.pid), 'busybox', 'ip', 'link', 'set', plan.name, way];
   const { status, stderr } = spawnSync('nsenter', line, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`the cable of ${plan.name} can't be moved: ${stderr}`);
+  if (status !== 0) throw new Error(`failed to change the network link of ${plan.name}: ${stderr}`);
 }
 
 /** What the kernels of the lab's machines know of connections that a client began at this port. */

@@ -1,7 +1,9 @@
 /**
- * `npm run check:network-load`: 1,000 connections a second through a Service of a lab of three machines, while its pods come and go, agents and their drivers are killed and a machine is cut off. No
- * connection may fail but to pods that can't be reached, and those that end or are cut off must soon get no more. `-- pods drivers agents both cut-off address` names parts of it;
- * TROUPE_LOAD_PER_SECOND and TROUPE_LOAD_SECONDS (of each part) say otherwise.
+ * `npm run check:network-load` sends 1,000 connections per second through a Service on a lab of three machines, while
+ * pods are replaced, agents and their drivers are killed, and a machine is partitioned. Only connections to unreachable
+ * pods may fail, and terminating or partitioned pods must soon get no new ones. `-- pods drivers agents both cut-off
+ * address` selects scenarios. TROUPE_LOAD_PER_SECOND sets the rate, and TROUPE_LOAD_SECONDS the duration of each
+ * scenario.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import Docker from 'dockerode';
@@ -55,10 +57,11 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
   };
   const killOne = async () => killAgent(lab.machines[Math.floor(Date.now() / 1_000) % 3]!);
   const parts: Readonly<Record<string, () => Promise<boolean>>> = {
-    pods: () => during('pods come and go', 1_500, deletePods, LATE_MS),
+    pods: () => during('pods are replaced', 1_500, deletePods, LATE_MS),
     drivers: killDrivers,
     agents: () => during('agents are killed', 4_000, killOne),
-    both: () => during('both', 3_000, () => Promise.all([deletePods(), killOne()]), LATE_MS),
+    both: () =>
+      during('pods are replaced and agents are killed', 3_000, () => Promise.all([deletePods(), killOne()]), LATE_MS),
     'cut-off': cutOff,
     address: moveAddress,
   };
@@ -82,16 +85,16 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
       kills += lab.machines.filter((machine) => killDriver(machine)).length;
     };
     const isGood = await during('drivers are killed', 1_500, act, LATE_MS);
-    progress.say(`  ${kills} were killed`);
+    progress.say(`  ${kills} drivers were killed`);
     return isGood && kills > 0;
   }
 
   async function moveAddress(): Promise<boolean> {
     const { awayMs, hadTwo, now } = await movingAddress(lab, k);
     const isGood = awayMs <= MOVED_MS && !hadTwo;
-    const who = hadTwo ? 'while the machine that was cut off still had it' : 'and only one machine had it';
+    const who = hadTwo ? 'while the partitioned machine still held it' : 'and only one machine held it';
     progress.say(
-      `${isGood ? '✓' : '✗'} the address of a load balancer answered again after ${awayMs} ms, at ${now}, ${who}`,
+      `${isGood ? '✓' : '✗'} the load balancer address responded again after ${awayMs} ms, at ${now}, ${who}`,
     );
     return isGood;
   }
@@ -102,14 +105,14 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
     await pause(Math.max(PART_MS, CUT_OFF_MS + 10_000));
     plug(lab, second!, 'up');
     await pause(15_000);
-    return tell('a machine is cut off', { cutAt });
+    return tell('a machine is partitioned', { cutAt });
   }
 
   function tell(what: string, terms: Terms): boolean {
     const { isGood, bad, lines } = verdictOn(clients.take(), terms);
     progress.say([`${isGood ? '✓' : '✗'} ${what}: ${lines[0]}`, ...lines.slice(1)].join('\n  '));
     for (const { why, port = 0 } of bad.slice(-SHOWN_MAX))
-      progress.say(`  ${why} at port ${port}, of which the machines know:\n${connectionsFrom(lab, port)}`);
+      progress.say(`  ${why} at port ${port}; matching connections on the machines:\n${connectionsFrom(lab, port)}`);
     return isGood;
   }
 }

@@ -25,13 +25,13 @@ export function verdictOn({ answered, failed, lateMs }: Seen, { lateMax, cutAt }
   const bad = failed.filter((failure) => !isExcused(failure));
   const latest = Math.max(0, ...lateMs.values());
   const reasons = [...Map.groupBy(bad, ({ why }) => why)].map(([why, { length }]) => `${length} ${why}`);
-  const told = `pods that were told to stop got connections for ${latest} ms at most`;
+  const told = `terminating pods received connections for at most ${latest} ms`;
   return {
     isGood: answered > 0 && bad.length === 0 && latest <= (lateMax ?? Number.POSITIVE_INFINITY),
     bad,
     lines: [
       `${[`${answered} answered`, `${bad.length} failed`, ...reasons].join(', ')}; ${told}`,
-      ...(cutAt === undefined ? [] : [`failed, by seconds after the cut: ${bySecond(failed, cutAt)}`]),
+      ...(cutAt === undefined ? [] : [`failures per second after the partition: ${bySecond(failed, cutAt)}`]),
     ],
   };
 }

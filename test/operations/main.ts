@@ -1,4 +1,7 @@
-/** `npm run check:operations -- STORY…`: what operators do to a cluster of `troupe init`, on machines of a lab whose containers are simulated unless the story is about them. Without a name all stories are told. */
+/**
+ * `npm run check:operations -- SCENARIO…` runs operator procedures against a cluster created by `troupe init` on lab
+ * machines. Containers are simulated unless the scenario needs real ones. Without a name, all scenarios run.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { BareLab } from '../../tools/lab/bare-lab.js';
@@ -24,7 +27,7 @@ import type { Scenario } from './scenario.js';
 import { upgrades } from './upgrades.js';
 import { wrongClock } from './wrong-clock.js';
 
-const stories: Readonly<Record<string, Scenario>> = {
+const scenarios: Readonly<Record<string, Scenario>> = {
   authority: caRotation,
   backups,
   clocks,
@@ -46,18 +49,19 @@ const stories: Readonly<Record<string, Scenario>> = {
   upgrades,
   'wrong-clock': wrongClock,
 };
-/** The stories that run real containers, and how many machines each needs. */
+/** The scenarios that run real containers, and how many machines each needs. */
 const machinesWithDocker: Readonly<Record<string, number>> = { manual: 3, 'moving-volumes': 1 };
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
 async function main(names: readonly string[]): Promise<void> {
-  if (process.getuid?.() !== 0) throw new Error('this starts a lab, which takes root');
-  const unknown = names.find((name) => !(name in stories));
-  if (unknown !== undefined) throw new Error(`${unknown} is no story: ${Object.keys(stories).join(', ')} are`);
+  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
+  const unknown = names.find((name) => !(name in scenarios));
+  if (unknown !== undefined)
+    throw new Error(`unknown scenario ${unknown}; valid names are ${Object.keys(scenarios).join(', ')}`);
   const progress = new Progress();
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
   if (etcd.kind === 'absent') throw new Error(etcd.why);
-  for (const name of names.length > 0 ? names : Object.keys(stories)) {
+  for (const name of names.length > 0 ? names : Object.keys(scenarios)) {
     const lab = await BareLab.start({
       machines: machinesWithDocker[name] ?? 4,
       hasEngine: name in machinesWithDocker,
@@ -67,9 +71,9 @@ async function main(names: readonly string[]): Promise<void> {
     });
     try {
       await lab.ready();
-      await progress.step(name, () => stories[name]!(lab, progress));
+      await progress.step(name, () => scenarios[name]!(lab, progress));
     } catch (error) {
-      progress.say(`${name} ended at ${lastWords(lab)}`);
+      progress.say(`${name} failed. The last log lines:\n${lastLogLines(lab)}`);
       throw error;
     } finally {
       await lab.end();
@@ -77,8 +81,8 @@ async function main(names: readonly string[]): Promise<void> {
   }
 }
 
-/** What each machine's programs have said last, for whoever asks why. */
-function lastWords({ machines }: BareLab): string {
+/** Returns the last lines of each machine's logs. */
+function lastLogLines({ machines }: BareLab): string {
   const logs = ['run.log', 'keeper/keeper.log', 'machine/machine.log', 'host/host.log'];
   return machines
     .flatMap((machine) => logs.map((log) => path.join(machine.fileIn('var/lib/troupe-machine'), log)))

@@ -1,6 +1,7 @@
 /**
- * `npm run check:packages -- PACKAGE…`: what `npm run package` makes does the main job on a bare Debian 12 without a network, npm or a compiler; its units live and die as systemd wants it; and after
- * `troupe reset` the machine is as it was before `troupe init`.
+ * `npm run check:packages -- PACKAGE…` tests the output of `npm run package` on a minimal Debian 12 without a network,
+ * npm or a compiler. Each package must run workloads, its systemd units must start and stop correctly, and `troupe
+ * reset` must restore the machine to its state before `troupe init`.
  */
 import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
@@ -62,30 +63,30 @@ async function installAsDocumented(machine: BareDebian, pattern: string, heading
 
 function packageCalled(pattern: string): string {
   const [file] = globSync(path.join(build, 'packages', pattern));
-  if (file === undefined) throw new Error(`there is no ${pattern}: npm run package makes it`);
+  if (file === undefined) throw new Error(`no package matches ${pattern}; build it with npm run package`);
   return file;
 }
 
 async function main(names: readonly string[]): Promise<void> {
-  if (process.getuid?.() !== 0) throw new Error('this starts machines, which takes root');
+  if (process.getuid?.() !== 0) throw new Error('this check starts machines, which requires root');
   const chosen = Object.entries(ways).filter(([name]) => names.length === 0 || names.includes(name));
-  if (chosen.length < names.length) throw new Error(`the packages are ${Object.keys(ways).join(', ')}`);
+  if (chosen.length < names.length) throw new Error(`unknown package; valid names are ${Object.keys(ways).join(', ')}`);
   const making = [path.join(build, 'tools/package/main.js'), ...chosen.map(([name]) => name)];
   execFileSync(process.execPath, making, { stdio: 'inherit' });
-  await progress.step('Making a bare Debian', () => makeDebian(debian));
+  await progress.step('Building a minimal Debian system', () => makeDebian(debian));
   for (const [name, way] of chosen) await onMachine(name, way);
 }
 
 async function onMachine(name: string, { install, steps }: Way): Promise<void> {
   const machine = await BareDebian.start(debian);
   try {
-    await progress.step(`${name}: installing it`, () => install(machine));
+    await progress.step(`${name}: installing`, () => install(machine));
     for (const [script, ...words] of steps) {
       const before = await machine.does('traces.sh');
       await progress.step(`${name}: ${script} ${words.join(' ')}`, () => machine.does(script!, ...words));
       if (script !== 'lifecycle.sh') continue; // It alone ends with a reset.
       const left = differences(before, await machine.does('traces.sh'));
-      if (left.length > 0) throw new Error(`troupe reset has left traces:\n${left.join('\n')}`);
+      if (left.length > 0) throw new Error(`troupe reset did not restore the machine:\n${left.join('\n')}`);
     }
   } finally {
     await machine.end();

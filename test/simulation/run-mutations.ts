@@ -1,4 +1,4 @@
-/** Runs lives of a mutated cluster, each mutation in a process of its own, until a life fails. */
+/** Runs the simulation with a mutation applied, in a separate process, until a seed fails. */
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { JudgedMutation } from './all-mutations.js';
@@ -6,7 +6,7 @@ import { flagOf } from './simulation-kinds.js';
 
 export interface Verdict {
   readonly mutation: JudgedMutation;
-  /** The seed whose life failed; undefined: nobody noticed. */
+  /** The seed that detected the mutation, or undefined if none did. */
   readonly seed: number | undefined;
   /** What was noticed, or why nothing could be. */
   readonly what: string;
@@ -14,7 +14,7 @@ export interface Verdict {
 
 const fileHere = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-/** Tries seeds 1 to `seedsMax` of the lives that must notice. Throws if the mutation can't be applied. */
+/** Tries seeds 1 to `seedsMax` of the simulation that must detect the mutation. Throws if the mutation can't be applied. */
 export async function runMutation(mutation: JudgedMutation, seedsMax: number): Promise<Verdict> {
   const args = [
     '--import',
@@ -39,7 +39,7 @@ export async function runMutation(mutation: JudgedMutation, seedsMax: number): P
   const failed = /^FAILED seed (\d+), step \d+: (.*)$/m.exec(text);
   if (failed) return { mutation, seed: Number(failed[1]), what: failed[2]!.slice(0, 160) };
   if (code !== 0) throw new Error(`${mutation.name}: ${await err}`);
-  return { mutation, seed: undefined, what: `not found by ${seedsMax} seeds` };
+  return { mutation, seed: undefined, what: `not detected by ${seedsMax} seeds` };
 }
 
 async function textOf(stream: NodeJS.ReadableStream): Promise<string> {

@@ -16,7 +16,7 @@ export interface WorkerAnswer {
 
 const LINES = 40;
 
-Error.stackTraceLimit = 0; // Errors are made by the thousand here, and a seed that failed is lived again to be looked at.
+Error.stackTraceLimit = 0; // Runs create thousands of errors. For a stack trace, run the failed seed alone.
 
 process.on('disconnect', () => process.exit()); // Nobody is left to tell.
 process.on('message', (order) => void live(order as WorkerOrder).then((answer) => process.send!(answer)));

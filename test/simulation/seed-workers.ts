@@ -1,4 +1,4 @@
-/** Many seeds over several processes: each is handed the next few seeds when it has lived those before. */
+/** Runs many seeds in several processes. Each process gets its next batch of seeds when it has finished the last. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { SimulationKind } from './simulation-kinds.js';
@@ -18,7 +18,10 @@ export interface SeedResult {
 const seedsAtOnce = 20;
 const sayEveryMs = 30_000;
 
-/** Lives all seeds of the range; with `stops` none after the first that fails. `say` is given failures at once and a line of progress now and then. */
+/**
+ * Runs all seeds of the range. With `stops`, no batch starts after a failure. `say` receives each failure immediately,
+ * and a progress line periodically.
+ */
 export async function runSeeds(
   { kind, first, count }: SeedRange,
   jobs: number,
@@ -29,7 +32,7 @@ export async function runSeeds(
   let [next, lives, failures] = [first, 0, 0];
   const tell = () => {
     const seconds = (performance.now() - startedMs) / 1000;
-    say(`${lives} of ${count} lives, ${failures} failed, ${Math.round(seconds)} s, ${(lives / seconds).toFixed(1)}/s`);
+    say(`${lives} of ${count} seeds, ${failures} failed, ${Math.round(seconds)} s, ${(lives / seconds).toFixed(1)}/s`);
   };
   const timer = setInterval(tell, sayEveryMs);
   const take = (): WorkerOrder | undefined => {
@@ -71,4 +74,4 @@ function work(take: () => WorkerOrder | undefined, hear: (answer: WorkerAnswer) 
 }
 
 const diedError = ({ pid }: ChildProcess, how: string | number | null) =>
-  new Error(`process ${pid} of the simulation ended with ${how}`);
+  new Error(`simulation process ${pid} exited with ${how}`);

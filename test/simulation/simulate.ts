@@ -1,4 +1,4 @@
-/** `npm run simulate`: lives of whole clusters in virtual time. */
+/** `npm run simulate` runs whole clusters in virtual time, with faults chosen by a seed. */
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { allMutations, type JudgedMutation } from './all-mutations.js';
@@ -23,26 +23,30 @@ interface Options {
 
 function wholeNumber(text: string): number {
   const count = Number(text);
-  if (!Number.isSafeInteger(count) || count < 0) throw new InvalidArgumentError('It is a whole number.');
+  if (!Number.isSafeInteger(count) || count < 0) throw new InvalidArgumentError('Expected a non-negative integer.');
   return count;
 }
 
 const values = new Command('npm run simulate --')
   .description(
-    'Lives of whole clusters in virtual time, under faults. A seed gives the same life each time. Ends with 1 if an invariant was broken.',
+    'Simulate clusters in virtual time, with injected faults. A seed always reproduces the same run. Exits with 1 if an invariant is violated.',
   )
-  .option('--seed <n>', 'only this life', wholeNumber)
-  .option('--seeds <count>', 'how many lives (100; with --mutations 1000)', wholeNumber)
-  .option('--from <n>', 'the first seed', wholeNumber, 1)
-  .option('--hosts', 'lives of several hosts over a faulty bus and store')
-  .option('--full', 'the same with whole control planes, gateways and machines')
-  .option('--keepers', "lives of three machines that keep the store's master")
-  .option('--lines <n>', "how many of a failed life's last lines to print", wholeNumber, 40)
-  .option('--about <text>', 'print all lines that mention it, also of a life that went well')
-  .option('--stop', 'end at the first failure')
-  .option('--jobs <n>', 'processes at once (1; as many as there are cores for 1000 lives and more)', wholeNumber)
-  .option('--mutations', 'take rules out one at a time, and print which seed notices')
-  .option('--only <text>', 'of these, those whose name has it', '')
+  .option('--seed <n>', 'Run only this seed', wholeNumber)
+  .option('--seeds <count>', 'Number of seeds (default: 100, or 1000 with --mutations)', wholeNumber)
+  .option('--from <n>', 'First seed', wholeNumber, 1)
+  .option('--hosts', 'Simulate several hosts with a faulty bus and store')
+  .option('--full', 'Like --hosts, with complete control planes, gateways and nodes')
+  .option('--keepers', 'Simulate Redis failover on three control-plane nodes')
+  .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
+  .option('--about <text>', 'Print the trace lines that contain this text, even if the seed passes')
+  .option('--stop', 'Stop at the first failure')
+  .option(
+    '--jobs <n>',
+    'Number of processes (default: 1, or one per core with --mutations or at least 1000 seeds)',
+    wholeNumber,
+  )
+  .option('--mutations', 'Apply one mutation at a time, and print the seed that detects it')
+  .option('--only <text>', 'With --mutations, apply only those whose name contains this text', '')
   .addHelpText(
     'after',
     `
@@ -62,20 +66,20 @@ const count = values.seed === undefined ? (values.seeds ?? 100) : 1;
 const isMany = count >= MANY_SEEDS;
 const jobs = values.jobs ?? (isMany ? availableParallelism() : 1);
 
-// Errors are made by the thousand here, and a seed that failed is lived again to be looked at.
+// Long runs create thousands of errors. To see the stack trace of a failed seed, run that seed alone.
 if (isMany) Error.stackTraceLimit = 0;
 process.exitCode = (await judged()) ? 0 : 1;
 
 async function judged(): Promise<boolean> {
   if (values.mutations) return judgeMutations();
-  if (jobs === 1 && (values.stop || !isMany)) return judgeLives();
+  if (jobs === 1 && (values.stop || !isMany)) return judgeSeeds();
   const { failures } = await runSeeds({ kind, first, count }, jobs, values.stop === true || isMany, (text) =>
     console.log(text),
   );
   return failures === 0;
 }
 
-async function judgeLives(): Promise<boolean> {
+async function judgeSeeds(): Promise<boolean> {
   const startedMs = performance.now();
   let lives = 0;
   let failures = 0;
@@ -91,11 +95,11 @@ async function judgeLives(): Promise<boolean> {
     console.log(failureText(kind, report, values.lines));
     if (values.stop) break;
   }
-  console.log(`${lives} lives, ${failures} failed, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
+  console.log(`${lives} seeds, ${failures} failed, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
   return failures === 0;
 }
 
-/** Each rule's absence must be noticed within `--seeds` (1,000) seeds. */
+/** Each mutation must be detected within `--seeds` seeds (1,000 by default). */
 async function judgeMutations(): Promise<boolean> {
   const left = allMutations.filter(
     ({ by, name }) => (by === kind || kind === 'clusters') && name.includes(values.only),
@@ -118,5 +122,5 @@ async function judgeMutation(mutation: JudgedMutation): Promise<boolean> {
 
 function lineOf({ seed, commits, faults, steps, virtualMs, digest }: SeedReport, tookMs: number): string {
   const kinds = [...faults].map(([fault, times]) => `${fault} ${times}`).join(', ');
-  return `seed ${seed}: ${commits} commits, ${steps} steps, ${Math.round(virtualMs / 1000)} s in ${Math.round(tookMs)} ms, ${digest.slice(0, 12)}; ${kinds}`;
+  return `seed ${seed}: ${commits} commits, ${steps} steps, ${Math.round(virtualMs / 1000)} virtual s in ${Math.round(tookMs)} ms, digest ${digest.slice(0, 12)}; faults: ${kinds}`;
 }

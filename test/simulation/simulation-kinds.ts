@@ -1,4 +1,4 @@
-/** The kinds of lives that are lived from seeds. */
+/** The kinds of simulation, and the report of one seed. */
 import { runFullSimulation } from './full/run-full-simulation.js';
 import { runHostSimulation } from './hosts/run-host-simulation.js';
 import { runFailoverSimulation } from './failover/run-failover-simulation.js';
@@ -16,7 +16,12 @@ export interface SeedReport {
   readonly lastLines: readonly string[];
 }
 
-/** clusters: whole clusters of one process. hosts: several hosts over a faulty bus and store. full: whole control planes, gateways and machines over these. keepers: three machines that keep the store's master. */
+/**
+ * - `clusters`: a single-process cluster.
+ * - `hosts`: several hosts with a faulty bus and store.
+ * - `full`: like `hosts`, with complete control planes, gateways and nodes.
+ * - `keepers`: Redis failover on three control-plane nodes.
+ */
 export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
@@ -26,10 +31,10 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   keepers: runFailoverSimulation,
 };
 
-/** What `npm run simulate` is to be told to live it again. */
+/** The flag of `npm run simulate` that selects this kind. */
 export const flagOf = (kind: SimulationKind): string => (kind === 'clusters' ? '' : `--${kind} `);
 
-/** The last lines of a life that failed, what failed, and how to repeat it. */
+/** Formats a failed run: its last trace lines, the failure, and the command that reproduces it. */
 export function failureText(
   kind: SimulationKind,
   { seed, steps, failure, lastLines }: SeedReport,
@@ -39,6 +44,6 @@ export function failureText(
   return [
     ...(lines > 0 ? lastLines.slice(-lines) : []).map((line) => `    ${line.slice(0, 240)}`),
     `FAILED seed ${seed}, step ${steps}: ${invariant ? `${invariant}: ${failure!.message}` : (failure!.stack ?? failure!.message)}`,
-    `  again: npm run simulate -- ${flagOf(kind)}--seed ${seed}`,
+    `  to reproduce: npm run simulate -- ${flagOf(kind)}--seed ${seed}`,
   ].join('\n');
 }

@@ -23,7 +23,7 @@ export function declareSimulationTests(
 ): void {
   const totals = new Map<string, number>();
   const live = simulationKinds[kind];
-  Error.stackTraceLimit = 0; // Errors are made by the thousand here, and a seed that failed is lived again to be looked at.
+  Error.stackTraceLimit = 0; // Runs create thousands of errors. For a stack trace, run the failed seed alone.
 
   test.serial('a seed repeats its life exactly, and another seed lives another', async (t) => {
     const [one, again, other] = [await live(first), await live(first), await live(first + 1)];

@@ -1,4 +1,7 @@
-/** `npm run check:store`: README.md. Runs itself once more in namespaces, with which everything ends that it starts. */
+/**
+ * `npm run check:store` (see README.md). It runs itself again in new namespaces, so that everything it starts exits
+ * with it.
+ */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
@@ -20,12 +23,12 @@ export interface StoreFaultsOptions {
 }
 
 const command = new Command('npm run check:store --')
-  .description("Strikes the store's master of three machines, and looks for writes that are lost.")
-  .argument('[faults]', 'how many', faultCount, 20)
-  .option('--without <text>', 'takes a rule of the keepers out, which the check then has to notice')
-  .option('--only <text>', 'faults with this in their name', '')
-  .option('--troupe', 'also hosts and a gateway, and ConfigMaps written through them')
-  .option('--keep', 'leaves logs and data where they are')
+  .description('Inject faults into the Redis primary of three machines, and check for lost writes and stale reads')
+  .argument('[faults]', 'Number of faults', faultCount, 20)
+  .option('--without <text>', 'Apply the failover mutation whose name contains this text; the check must detect it')
+  .option('--only <text>', 'Inject only the faults whose name contains this text', '')
+  .option('--troupe', 'Also run hosts and a gateway, and write ConfigMaps through them')
+  .option('--keep', 'Keep logs and data after the run')
   .parse();
 
 // What still runs inside ends with its namespace.
@@ -44,7 +47,7 @@ async function inside(binaries: string): Promise<number> {
 }
 
 async function outside(): Promise<number> {
-  if (process.getuid?.() !== 0) throw new Error('this makes network namespaces, which takes root');
+  if (process.getuid?.() !== 0) throw new Error('this check creates network namespaces, which requires root');
   const binaries = [
     await server('redis-server'),
     await server('etcd', 'etcd-server'),
@@ -74,6 +77,6 @@ async function server(program: string, packageName = program): Promise<string> {
 function faultCount(text: string): number {
   const count = Number(text);
   if (!Number.isInteger(count) || count < 1 || count > 10_000)
-    throw new InvalidArgumentError('It is a whole number from 1 to 10000.');
+    throw new InvalidArgumentError('Expected an integer from 1 to 10000.');
   return count;
 }

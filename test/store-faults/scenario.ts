@@ -1,4 +1,4 @@
-/** The machines, the clients, and one fault after the other. */
+/** Starts the machines and clients, and injects one fault after another. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Agent } from 'node:http';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -41,14 +41,14 @@ const AFTER_MS = 250;
 export async function faultsOfStore(options: StoreFaults): Promise<boolean> {
   const folder = mkdtempSync('/var/tmp/troupe-store-');
   try {
-    return await new Story(options, folder).run();
+    return await new FaultScenario(options, folder).run();
   } finally {
     if (options.keep) console.log(`logs and data: ${folder}`);
     else rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
-class Story {
+class FaultScenario {
   readonly #machines: readonly StoreMachine[];
   readonly #register: EtcdRegister;
   #done: Done[] = [];
@@ -64,8 +64,8 @@ class Story {
     makeNetwork();
     const { without, redis, etcd } = options;
     const mutation = without && allMutations.find(({ name, by }) => by === 'keepers' && name.includes(without))?.name;
-    if (without && !mutation) throw new Error(`no rule of the keepers has ${without} in its name`);
-    if (mutation) console.log(`without a rule: ${mutation}`);
+    if (without && !mutation) throw new Error(`no failover mutation has "${without}" in its name`);
+    if (mutation) console.log(`mutation: ${mutation}`);
     this.#machines = NAMES.map(
       (name, i) => new StoreMachine(fleetOf(name), machineAddress(i + 1), folder, { redis, etcd, mutation }),
     );
@@ -93,8 +93,8 @@ class Story {
     if (!without) return isKept();
     console.log(
       isKept()
-        ? 'Nobody has missed the rule, so this check proves too little.'
-        : 'The rule was missed, as it should be.',
+        ? 'FAILED: the mutation was not detected, so the check is too weak.'
+        : 'PASSED: the mutation was detected.',
     );
     return !isKept();
   }
@@ -113,7 +113,7 @@ class Story {
     await pause(AFTER_MS);
     const said = this.#tally.add(await this.#judge());
     const then = await this.#master();
-    console.log(`${round}. ${fault.name} (${master}, ${Math.round(ms)} ms; then ${then}): ${said}`);
+    console.log(`${round}. ${fault.name} (${master}, ${Math.round(ms)} ms; primary afterwards: ${then}): ${said}`);
     if (this.#troupe) console.log(`   through Troupe: ${this.#troupeTally.add(await this.#troupe.judge())}`);
   }
 
@@ -140,7 +140,7 @@ class Story {
     for (let why = ''; ; await pause(100)) {
       why = await this.#whyUnwell().catch((error: Error) => error.message);
       if (why === '') return;
-      if (performance.now() > untilMs) throw new Error(`the store does not get well: ${why}`);
+      if (performance.now() > untilMs) throw new Error(`the store did not recover: ${why}`);
     }
   }
 
@@ -149,7 +149,7 @@ class Story {
     const sinceMs = Number(process.hrtime.bigint()) / 1e6;
     const isNew = ({ kind, by, toMs }: Done) => kind === 'write' && by === OUTSIDE && toMs > sinceMs;
     for (let waitedMs = 0; !this.#done.some(isNew); waitedMs += 100) {
-      if (waitedMs > WELL_WITHIN_MS) throw new Error('the client outside can not write any more');
+      if (waitedMs > WELL_WITHIN_MS) throw new Error('the external client can no longer write');
       await pause(100);
     }
   }
@@ -160,7 +160,7 @@ class Story {
     return asked(storeAddress, async (redis) => {
       const info = await redis.info('replication');
       const copies = [...info.matchAll(/^slave\d+:.*state=online,offset=[1-9]\d*,lag=[01]\r?$/gm)];
-      return /role:master/.test(info) && copies.length === NAMES.length - 1 ? '' : `${copies.length} copies`;
+      return /role:master/.test(info) && copies.length === NAMES.length - 1 ? '' : `${copies.length} replicas in sync`;
     });
   }
 

@@ -14,7 +14,7 @@ export class Tally {
   add(verdict: Verdict): string {
     this.#verdicts.push(verdict);
     const { written, lost, stale, pauseMs } = verdict;
-    return `${written} acknowledged, ${lost} lost, ${stale} stale reads, no write for ${Math.round(pauseMs)} ms`;
+    return `${written} acknowledged, ${lost} lost, ${stale} stale reads, writes paused for ${Math.round(pauseMs)} ms`;
   }
 
   get isGood(): boolean {
@@ -25,7 +25,7 @@ export class Tally {
     const pauses = this.#verdicts.map(({ pauseMs }) => pauseMs).toSorted((a, b) => a - b);
     const at = (share: number) => Math.round(pauses[Math.min(pauses.length - 1, Math.floor(pauses.length * share))]!);
     const sums = `${this.#sum('written')} acknowledged writes, ${this.#sum('lost')} lost, ${this.#sum('stale')} stale reads`;
-    return `${pauses.length} faults, ${sums}; no write for: median ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`;
+    return `${pauses.length} faults, ${sums}; write pauses: median ${at(0.5)} ms, p99 ${at(0.99)} ms, longest ${at(1)} ms`;
   }
 
   #sum(what: 'written' | 'lost' | 'stale'): number {

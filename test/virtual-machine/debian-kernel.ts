@@ -16,7 +16,8 @@ export interface Kernel {
 /** Repeatable: what was fetched into the folder once is found there again. */
 export async function debianKernel(folder: string, firstSteps: string, progress: Progress): Promise<Kernel> {
   const suite = machineSuite();
-  if (suite === undefined) throw new Error('the virtual machine runs the kernel of Debian, and this is none');
+  if (suite === undefined)
+    throw new Error("the virtual machine uses Debian's kernel, so this check requires a Debian host");
   const found = () => globSync(path.join(folder, 'boot', 'vmlinuz-*')).at(-1);
   const wanted = { name: 'linux-image-amd64', suite, withDependencies: true };
   if (found() === undefined)

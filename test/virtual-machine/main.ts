@@ -31,11 +31,15 @@ try {
 
 async function main([name = '', ...asked]: readonly string[]): Promise<number> {
   const purpose = purposes[name];
-  if (!purpose) throw new Error(`the virtual machine is there for ${Object.keys(purposes).join(' and ')}`);
+  if (!purpose) throw new Error(`unknown check "${name}"; valid names are ${Object.keys(purposes).join(' and ')}`);
   if (/^\/(run|tmp|var\/tmp)\//.test(root))
-    throw new Error(`the virtual machine has temporary folders of its own, and can't see ${root}: move it elsewhere`);
+    throw new Error(
+      `the virtual machine cannot see ${root}, because it has its own temporary directories; move the checkout elsewhere`,
+    );
   if (process.getuid?.() !== 0 || !onPath('apt-get'))
-    throw new Error('this takes root on Debian, whose kernel and programs the virtual machine runs');
+    throw new Error(
+      "this check requires root on Debian, because the virtual machine runs Debian's kernel and the host's binaries",
+    );
   const wanted = Object.entries({ ...PACKAGES, ...purpose.programs });
   const missing = wanted.flatMap(([program, packageName]) => (onPath(program) ? [] : [packageName]));
   if (missing.length > 0) await installDebianPackages(missing, progress);

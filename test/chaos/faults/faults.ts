@@ -1,4 +1,4 @@
-/** Everything that is done to the cluster, by name. */
+/** The faults that can be injected, by name. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Member } from '../cluster/chaos-cluster.js';
 import type { Fault, FaultScene } from './fault.js';
@@ -11,7 +11,7 @@ const cutMs = 10_000;
 async function recovery({ census, beacons, diary }: FaultScene, except: readonly string[] = []): Promise<number> {
   const [ownedMs, servedMs] = await Promise.all([census.untilOwned(except), beacons.touch()]);
   diary.tell(
-    `  all shards owned after ${(ownedMs / 1_000).toFixed(2)} s, the beacons' last write after ${(servedMs / 1_000).toFixed(2)} s`,
+    `  all shards owned after ${(ownedMs / 1_000).toFixed(2)} s, all probe writes succeeded after ${(servedMs / 1_000).toFixed(2)} s`,
   );
   return Math.max(ownedMs, servedMs);
 }
@@ -60,7 +60,7 @@ async function killOther(scene: FaultScene, members: readonly Member[], what: st
     await pause(scene.random.between(0, 3_000));
     const began = performance.now();
     await restart(scene, process);
-    scene.diary.recovered(`kill -9 of ${what}, from its start on`, performance.now() - began);
+    scene.diary.recovered(`kill -9 of ${what} (timed from its restart)`, performance.now() - began);
   });
 }
 
@@ -77,7 +77,7 @@ async function freezeHost(scene: FaultScene): Promise<void> {
     process.thaw();
     const woke = performance.now();
     await census.untilSettled(cluster.hosts.length);
-    diary.recovered('SIGCONT, until its shards are its own again', performance.now() - woke);
+    diary.recovered('SIGCONT of a host (until it owns its shards again)', performance.now() - woke);
   });
 }
 
@@ -97,14 +97,14 @@ async function cutLink(
 ): Promise<void> {
   const { census, cluster, diary, random } = scene;
   const { process, links } = random.pick(members);
-  await diary.during(`no link between ${process.name} and ${which.join(' or ')} for ${cutMs / 1_000} s`, async () => {
+  await diary.during(`${process.name} is partitioned from ${which.join(' and ')} for ${cutMs / 1_000} s`, async () => {
     links.cut(...which);
     await pause(cutMs);
     links.mend();
     const began = performance.now();
     await recovery(scene);
     if (process.options.role === 'host') await census.untilSettled(cluster.hosts.length);
-    diary.recovered(`a cut link of a ${process.options.role}, from its mending on`, performance.now() - began);
+    diary.recovered(`a partition of a ${process.options.role} (timed from its end)`, performance.now() - began);
   });
 }
 
@@ -113,32 +113,32 @@ async function cutHostFromNats(scene: FaultScene): Promise<void> {
   const { census, cluster, diary, random } = scene;
   const { process, links } = random.pick(cluster.hosts);
   const incarnation = await census.incarnationOf(process.name);
-  await diary.during(`no link between ${process.name} and NATS alone for ${cutMs / 1_000} s`, async () => {
+  await diary.during(`${process.name} is partitioned from NATS only for ${cutMs / 1_000} s`, async () => {
     const began = performance.now();
     links.cut('nats');
-    diary.recovered('a host cut off from NATS alone', await recovery(scene, incarnation ? [incarnation] : []));
+    diary.recovered('a partition of a host from NATS only', await recovery(scene, incarnation ? [incarnation] : []));
     await pause(Math.max(0, cutMs - (performance.now() - began)));
     links.mend();
     const mended = performance.now();
     await census.untilSettled(cluster.hosts.length);
-    diary.recovered('a cut link of a host, from its mending on', performance.now() - mended);
+    diary.recovered('a partition of a host (timed from its end)', performance.now() - mended);
   });
 }
 
 async function serverAway(scene: FaultScene, server: 'NATS' | 'Redis', forMs: number): Promise<void> {
   const { cluster, diary } = scene;
-  await diary.during(`${server} is killed and away for ${forMs / 1_000} s`, async () => {
+  await diary.during(`${server} is killed and stays down for ${forMs / 1_000} s`, async () => {
     await (server === 'NATS' ? cluster.nats.kill() : cluster.redis.kill());
     await pause(forMs);
     await (server === 'NATS' ? cluster.nats.startAgain() : cluster.redis.start());
-    diary.recovered(`${server} away for ${forMs / 1_000} s, from its start on`, await recovery(scene));
+    diary.recovered(`a ${server} outage of ${forMs / 1_000} s (timed from its restart)`, await recovery(scene));
     await scene.census.untilSettled(cluster.hosts.length);
   });
 }
 
 async function rollHost(scene: FaultScene): Promise<void> {
   const { process } = scene.random.pick(scene.cluster.hosts);
-  await scene.diary.during(`SIGTERM of ${process.name}, and its start`, async () => {
+  await scene.diary.during(`graceful restart of ${process.name}`, async () => {
     await process.leave();
     await restart(scene, process);
   });
@@ -146,7 +146,7 @@ async function rollHost(scene: FaultScene): Promise<void> {
 
 async function rollGateway(scene: FaultScene): Promise<void> {
   const { process } = scene.random.pick(scene.cluster.gateways);
-  await scene.diary.during(`SIGTERM of ${process.name}, and its start`, async () => {
+  await scene.diary.during(`graceful restart of ${process.name}`, async () => {
     await process.leave();
     await restart(scene, process);
   });
@@ -205,7 +205,7 @@ export const faults: readonly Fault[] = [
 
 export function faultNamed(name: string): Fault {
   const fault = faults.find((each) => each.name === name);
-  if (!fault) throw new Error(`no fault is called ${name}; there are ${faults.map((each) => each.name).join(', ')}`);
+  if (!fault) throw new Error(`unknown fault ${name}; valid names are ${faults.map((each) => each.name).join(', ')}`);
   return fault;
 }
 

@@ -39,7 +39,7 @@ export class Diary {
 
   recovered(fault: string, tookMs: number): void {
     const isAlone = this.deeds.filter(({ endedMs }) => endedMs === Number.POSITIVE_INFINITY).length < 2;
-    const from = isAlone ? fault : `${fault}, beside another fault`;
+    const from = isAlone ? fault : `${fault}, during another fault`;
     const times = this.recoveries.get(from);
     if (times) times.push(tookMs);
     else this.recoveries.set(from, [tookMs]);

@@ -1,4 +1,4 @@
-/** The end of a run, as text: what was done, what was checked, how long things took. */
+/** Formats the report of a run: the injected faults, the checks, and the recovery times. */
 import type { RunResult } from '../chaos-run.js';
 import type { LogLine } from '../cluster/role-process.js';
 import { counted, distribution, percentile } from './figures.js';
@@ -36,7 +36,7 @@ export function reportOf(result: RunResult): string {
   const latency = (share: number) => `${percentile(diary.latenciesMs, share).toFixed(0)} ms`;
   return [
     `${isGood(result) ? 'PASSED' : 'FAILED'} after ${(diary.elapsedMs / 60_000).toFixed(1)} minutes`,
-    `  done       ${diary.deeds.length} faults: ${counted(deeds)}`,
+    `  injected   ${diary.deeds.length} faults: ${counted(deeds)}`,
     `  requests   ${diary.latenciesMs.length.toLocaleString('en-US')}: ${counted(diary.answers)}`,
     ...(diary.latenciesMs.length > 0
       ? [`             latency p50 ${latency(0.5)}, p99 ${latency(0.99)}, max ${latency(1)} (${diary.slowest})`]

@@ -15,7 +15,7 @@ const watchMs = 3_000;
 
 export const lostTail: Scenario = {
   about:
-    'the append-only file cut back, the same backup restored twice, fail-over to a frozen replica: exactly the suffix is lost, and those who had seen it are told',
+    'truncated append-only file, one backup restored twice, failover to a frozen replica: exactly the latest writes are lost, and watches that saw them get an error',
   size: usualSize,
   traffic: { writers: 0, names: 0, thinkMs: 0 },
   async act(scene) {
@@ -32,7 +32,7 @@ export const lostTail: Scenario = {
     } finally {
       await items.stop();
     }
-    if (items.expired === 0) verdict.broken('who had seen the lost tail is told', 'no watch that went on was');
+    if (items.expired === 0) verdict.broken('watches that saw lost writes get an error', 'no watch that went on was');
   },
 };
 
@@ -127,7 +127,7 @@ async function isAbove({ traffic, verdict }: RunScene, { items, issued }: Client
   const { highest } = issued;
   const fresh = await items.one(traffic.own);
   if (BigInt(fresh.resourceVersion) <= highest)
-    verdict.broken('resourceVersions only grow', `${fresh.resourceVersion} after ${highest}`);
+    verdict.broken('resourceVersions only increase', `${fresh.resourceVersion} after ${highest}`);
 }
 
 /** Who had seen what is lost gets 410; others go on, and see all that is there and nothing that is gone. */
@@ -142,7 +142,7 @@ async function watchesAreTold(
     const [told] = await watchFrom(client, seen.resourceVersion);
     if (told?.type !== 'ERROR' || told.object.code !== 410)
       verdict.broken(
-        'who had seen the lost tail is told',
+        'watches that saw lost writes get an error',
         `a watch from ${seen.resourceVersion} got ${JSON.stringify(told)?.slice(0, 300) ?? 'nothing'}`,
       );
     const events = await watchFrom(client, start);
@@ -152,7 +152,7 @@ async function watchesAreTold(
     const error = events.find(({ type }) => type === 'ERROR');
     if (error || missing.length > 0 || surplus.length > 0)
       verdict.broken(
-        'other watches go on',
+        'other watches continue',
         `from ${start}: ${JSON.stringify(error?.object ?? {})}, ${missing.length} missing, ${surplus.length} that are gone`,
       );
     verdict.saw('watches after the loss');

@@ -16,7 +16,7 @@ const afterMs = 12_000;
 
 export function outages(awayMs: number): Scenario {
   return {
-    about: `NATS and Redis away for ${awayMs / 1_000} s each: pods and nodes stay as they are, old reads go on, the rest answers 503 with Retry-After`,
+    about: `NATS and Redis are down for ${awayMs / 1_000} s each: pods and nodes do not change, cached reads succeed, other requests get 503 with Retry-After`,
     size: usualSize,
     traffic: usualTraffic,
     async act(scene) {
@@ -31,8 +31,8 @@ export function outages(awayMs: number): Scenario {
       for (const server of ['NATS', 'Redis'] as const) {
         await without(scene, server, awayMs);
         const after = await readyPods(scene.traffic.own, pods);
-        scene.verdict.saw('pods that were there before');
-        if (!isDeepStrictEqual(after, before)) scene.verdict.broken('no pod is touched', differences(before, after));
+        scene.verdict.saw('existing pods');
+        if (!isDeepStrictEqual(after, before)) scene.verdict.broken('no pod is affected', differences(before, after));
         const lost = await tainted(scene);
         if (lost.size > 0) scene.verdict.broken('no node is tainted', [...lost].join(', '));
       }
@@ -42,7 +42,7 @@ export function outages(awayMs: number): Scenario {
 
 async function without(scene: RunScene, server: 'NATS' | 'Redis', awayMs: number): Promise<void> {
   const { cluster, diary, beacons, census } = scene;
-  await diary.during(`${server} is killed and away for ${awayMs / 1_000} s`, async () => {
+  await diary.during(`${server} is killed and stays down for ${awayMs / 1_000} s`, async () => {
     await (server === 'NATS' ? cluster.nats.kill() : cluster.redis.kill());
     const goneMs = Date.now();
     const asked: Promise<void>[] = [];
@@ -50,7 +50,7 @@ async function without(scene: RunScene, server: 'NATS' | 'Redis', awayMs: number
       asked.push(ask(scene, server, Date.now() - goneMs < afterMs));
     await (server === 'NATS' ? cluster.nats.startAgain() : cluster.redis.start());
     const times = await Promise.all([census.untilOwned(), beacons.touch()]);
-    diary.recovered(`${server} away, from its start on`, Math.max(...times));
+    diary.recovered(`a ${server} outage (timed from its restart)`, Math.max(...times));
     await Promise.all(asked);
   });
 }
@@ -58,21 +58,22 @@ async function without(scene: RunScene, server: 'NATS' | 'Redis', awayMs: number
 /** An old read, and what can't be done now. */
 async function ask({ traffic, verdict }: RunScene, server: string, isEarly: boolean): Promise<void> {
   const old = await traffic.own.request('GET', `${podsPath}?resourceVersion=0`);
-  verdict.saw(`old reads without ${server}`);
-  if (old.kind !== 'answered' || old.code !== 200) verdict.broken('old reads go on', `without ${server}: ${told(old)}`);
+  verdict.saw(`cached reads without ${server}`);
+  if (old.kind !== 'answered' || old.code !== 200)
+    verdict.broken('cached reads succeed', `without ${server}: ${told(old)}`);
   else if (old.body.items.length < pods)
-    verdict.broken('old reads go on', `without ${server}: ${old.body.items.length} pods`);
+    verdict.broken('cached reads succeed', `without ${server}: ${old.body.items.length} pods`);
   if (isEarly) return;
   const now = await traffic.own.request('GET', podsPath);
   if (server === 'NATS') {
-    verdict.saw('newest reads without NATS');
-    if (now.kind !== 'answered' || now.code !== 200) verdict.broken('newest reads go on without NATS', told(now));
+    verdict.saw('consistent reads without NATS');
+    if (now.kind !== 'answered' || now.code !== 200) verdict.broken('consistent reads succeed without NATS', told(now));
     return;
   }
-  verdict.saw('reads refused without Redis');
+  verdict.saw('reads rejected without Redis');
   // It may have come back while we asked.
   if (now.kind !== 'answered' || (now.code !== 200 && (now.code !== 503 || !now.retryAfter)))
-    verdict.broken('without Redis it is 503 with Retry-After', told(now));
+    verdict.broken('without Redis, responses are 503 with Retry-After', told(now));
 }
 
 const told = (answer: Answer): string =>

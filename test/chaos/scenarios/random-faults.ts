@@ -9,7 +9,7 @@ const violationsMax = 100;
 
 /** `names`: only these, each once in turn. `pairShare`: how often two things happen at once. */
 export function randomFaults(minutes: number, names: readonly string[], pairShare: number): Scenario {
-  const about = names.length > 0 ? names.join(', ') : `faults by chance for ${minutes} minutes`;
+  const about = names.length > 0 ? names.join(', ') : `random faults for ${minutes} minutes`;
   return {
     about,
     size: usualSize,

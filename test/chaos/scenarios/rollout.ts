@@ -31,7 +31,7 @@ async function killWithin(scene: RunScene, pods: number): Promise<void> {
   });
   const began = performance.now();
   await untilRunning(scene, pods);
-  diary.recovered(`two of three hosts killed within a rollout of ${pods}`, performance.now() - began);
+  diary.recovered(`two of three hosts killed during a rollout of ${pods} pods`, performance.now() - began);
   await isWhole(scene, pods);
 }
 
@@ -45,9 +45,9 @@ async function untilRunning({ traffic, diary }: RunScene, count: number): Promis
     );
     const pods: { status: { phase: string } }[] = (answer.kind === 'answered' && answer.body?.items) || [];
     const ready = pods.filter(({ status }) => status.phase === 'Running').length;
-    diary.tell(`  ${ready} pods run`);
+    diary.tell(`  ${ready} pods are running`);
     if (ready >= count) return;
-    if (Date.now() > end) throw new Error(`${ready} of ${count} pods run after ${deadlineMs / 1_000} s`);
+    if (Date.now() > end) throw new Error(`${ready} of ${count} pods are running after ${deadlineMs / 1_000} s`);
   }
 }
 
@@ -60,5 +60,5 @@ async function isWhole({ traffic, verdict }: RunScene, pods: number): Promise<vo
     ({ metadata, status }: typeof body) => !metadata.deletionTimestamp && status.phase === 'Running',
   );
   if (ready.length !== pods || body.items.length !== pods)
-    verdict.broken('a rollout completes', `${ready.length} of ${body.items.length} pods run, and ${pods} are wanted`);
+    verdict.broken('a rollout completes', `${ready.length} of ${body.items.length} pods are running, expected ${pods}`);
 }

@@ -11,7 +11,7 @@ const place = '/api/v1/namespaces/default/configmaps';
 
 export function rolls(count: number): Scenario {
   return {
-    about: `${count} rolls of a host, a gateway and a NATS server each, without a failed request`,
+    about: `${count} graceful restarts of a host, a gateway and a NATS server each, without a failed request`,
     size: { ...usualSize, natsServers: 2 },
     traffic: usualTraffic,
     async act(scene) {
@@ -26,7 +26,7 @@ export function rolls(count: number): Scenario {
       }
       await slow.stop();
       for (const [what, times] of scene.diary.answers)
-        if (!/^\d+$/.test(what)) scene.verdict.broken('a roll fails no request', `${what}: ${times} times`);
+        if (!/^\d+$/.test(what)) scene.verdict.broken('a graceful restart fails no request', `${what}: ${times} times`);
     },
   };
 }
@@ -34,7 +34,7 @@ export function rolls(count: number): Scenario {
 /** It sends its clients to the other server, and comes again. */
 async function rollNats({ cluster, diary }: RunScene, i: number): Promise<void> {
   const server = cluster.natsServers[i % cluster.natsServers.length]!;
-  await diary.during('lame duck of a NATS server, and its start', async () => {
+  await diary.during('graceful restart of a NATS server (lame duck mode)', async () => {
     await server.lameDuck();
     await server.startAgain();
     await pause(calmMs);
@@ -80,6 +80,7 @@ class SlowUploads {
     if (answer.kind === 'refused') return;
     verdict.saw('slow requests');
     const what = answer.kind === 'lost' ? answer.why : `${answer.code} ${answer.body?.message ?? ''}`;
-    if (what !== '201 ') verdict.broken('a roll fails no request', `${name}, which took ${uploadMs} ms: ${what}`);
+    if (what !== '201 ')
+      verdict.broken('a graceful restart fails no request', `${name}, which took ${uploadMs} ms: ${what}`);
   }
 }

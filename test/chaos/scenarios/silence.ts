@@ -10,7 +10,7 @@ const backMaxMs = 60_000;
 
 export function silence(silentMs: number): Scenario {
   return {
-    about: `silence of ${silentAgents} of 12 agents, for ${silentMs / 1_000} s taints only those`,
+    about: `${silentAgents} of 12 agents are partitioned for ${silentMs / 1_000} s: only their nodes are tainted`,
     size: { ...usualSize, agents: 12, nodesPerAgent: 1 },
     traffic: { writers: 2, names: 20, thinkMs: 200 },
     act: (scene) => silent(scene, silentMs),
@@ -23,7 +23,7 @@ async function silent(scene: RunScene, silentMs: number): Promise<void> {
   const names = new Set(cut.map(({ process }) => `${process.name}-1`));
   const everTainted = new Set<string>();
   let taintedMs = 0;
-  await diary.during(`no link between NATS and ${[...names].join(', ')} for ${silentMs / 1_000} s`, async () => {
+  await diary.during(`partition between NATS and ${[...names].join(', ')} for ${silentMs / 1_000} s`, async () => {
     for (const { links } of cut) links.cut('nats');
     const cutMs = Date.now();
     for (; Date.now() - cutMs < silentMs; await pause(500)) {
@@ -34,13 +34,13 @@ async function silent(scene: RunScene, silentMs: number): Promise<void> {
   });
   const began = performance.now();
   while (performance.now() - began < backMaxMs && (await tainted(scene)).size > 0) await pause(100);
-  diary.tell(`  all silent nodes were tainted after ${(taintedMs / 1_000).toFixed(1)} s`);
-  diary.recovered('silence of agents, until no node is tainted', performance.now() - began);
+  diary.tell(`  all partitioned nodes were tainted after ${(taintedMs / 1_000).toFixed(1)} s`);
+  diary.recovered('a partition of agents (until no node is tainted)', performance.now() - began);
   const others = [...everTainted].filter((name) => !names.has(name));
-  if (others.length > 0) verdict.broken('only silent nodes are tainted', others.join(', '));
+  if (others.length > 0) verdict.broken('only partitioned nodes are tainted', others.join(', '));
   if (everTainted.size < names.size)
-    verdict.broken('silent nodes are tainted', `only ${[...everTainted].join(', ') || 'none'}`);
-  verdict.saw('nodes under taints');
+    verdict.broken('partitioned nodes are tainted', `only ${[...everTainted].join(', ') || 'none'}`);
+  verdict.saw('nodes checked for taints');
 }
 
 /** Nodes that the control plane took for lost. */

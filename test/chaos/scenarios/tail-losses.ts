@@ -19,7 +19,7 @@ const attachMaxMs = 20_000;
 
 /** The machine lost power: the file ends where it did a while ago. */
 export const cutAppendFile: TailLoss = {
-  name: 'the append-only file is cut back',
+  name: 'the append-only file is truncated',
   times: 1,
   mark: async ({ redis }) => {
     const bytes = redis.appendedBytes();
@@ -47,7 +47,7 @@ export const sameBackup: TailLoss = {
 
 /** A replica that got nothing for a while takes over. */
 export const frozenReplica: TailLoss = {
-  name: 'fail-over to a replica that was frozen',
+  name: 'failover to a replica that was frozen',
   times: 1,
   mark: async (cluster) => {
     const { redis } = cluster;
@@ -74,6 +74,6 @@ async function inStep(master: RedisServer, replica: RedisServer): Promise<void> 
   for (const end = Date.now() + attachMaxMs; ; await pause(20)) {
     const info = await replica.control.info('replication');
     if (/master_link_status:up/.test(info) && offset(info, 'slave_repl_offset') >= wanted) return;
-    if (Date.now() > end) throw new Error(`the replica did not come in step: ${info}`);
+    if (Date.now() > end) throw new Error(`the replica did not catch up: ${info}`);
   }
 }

@@ -80,14 +80,14 @@ export class TailPods {
     verdict.saw('pods bound again where they run');
     if (!isDeepStrictEqual(again, ran))
       verdict.broken(
-        'running pods are bound again and not doubled',
+        'running pods are bound again and not duplicated',
         `${JSON.stringify(ran)} → ${JSON.stringify(again)}`,
       );
     const after = await readyPods(traffic.own, replicas);
-    verdict.saw('pods that were there before');
+    verdict.saw('existing pods');
     for (const [name, identity] of Object.entries(deployed))
       if (!deleted.has(name) && !isDeepStrictEqual(after[name], identity))
-        verdict.broken('no pod is touched', `${name}: ${JSON.stringify(identity)} → ${JSON.stringify(after[name])}`);
+        verdict.broken('no pod is affected', `${name}: ${JSON.stringify(identity)} → ${JSON.stringify(after[name])}`);
   }
 
   async #running(names: readonly string[]): Promise<Record<string, unknown>> {

@@ -13,12 +13,12 @@ const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../
 export function upgrade(from: string, say: (text: string) => void): Scenario {
   const root = buildOf(from, say);
   return {
-    about: `from ${from}, with its rights and its units' commands, to this version, back, and here again, one process after the other, without a failed request`,
+    about: `a rolling upgrade from ${from} (with its ACLs and unit commands) to this version, a rollback and a second upgrade, without a failed request`,
     size: { ...usualSize, olderRoot: root },
     traffic: usualTraffic,
     async act(scene) {
       await roll(scene, 'upgraded', ownProgram);
-      await roll(scene, 'taken back', unitEntryPointIn(root));
+      await roll(scene, 'rolled back', unitEntryPointIn(root));
       await roll(scene, 'upgraded', ownProgram);
       for (const [what, times] of scene.diary.answers)
         if (!/^\d+$/.test(what)) scene.verdict.broken('an upgrade fails no request', `${what}: ${times} times`);

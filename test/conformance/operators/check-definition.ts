@@ -97,5 +97,5 @@ async function refusal(
   const object = { ...sampleObject(definition, version), [field]: 'wrong' };
   const { stderr } = await k.run('create --validate=false -f -', { input: JSON.stringify(object) });
   const expected = `${field}: Invalid value: "string": ${field} in body must be of type object: "string"`;
-  return stderr.includes(expected) ? '' : `not refused with ${expected}, but: ${stderr}`;
+  return stderr.includes(expected) ? '' : `expected a rejection with ${expected}, got: ${stderr}`;
 }

@@ -1,4 +1,7 @@
-/** `npm run check:operators -- DIR`: what Troupe makes of the manifests in a folder: definitions of operators, charts' plain manifests. */
+/**
+ * `npm run check:operators -- DIR` checks how Troupe handles the manifests in a directory, such as the CRDs of
+ * operators and rendered charts.
+ */
 import { removeTroupe, startTroupe } from '../../harness/troupe-process.js';
 import { checkDefinition } from './check-definition.js';
 import { checkManifests } from './check-manifests.js';
@@ -8,7 +11,7 @@ const [folder] = process.argv.slice(2);
 if (folder) await main(folder);
 else {
   process.stderr.write(
-    'usage: npm run check:operators -- DIR, where DIR has definitions and other manifests as .yaml or .json\n',
+    'usage: npm run check:operators -- DIR, where DIR contains CRDs and other manifests as .yaml or .json\n',
   );
   process.exitCode = 2;
 }
@@ -28,7 +31,7 @@ async function main(folder: string): Promise<void> {
     report(`${objects.length} other objects`, await checkManifests(troupe.kubectl, objects));
     const names = definitions.map(({ metadata }) => `crd/${metadata.name}`);
     if (names.length > 0)
-      report('all definitions', { delete: (await troupe.kubectl.run(['delete', ...names, '--timeout=60s'])).stderr });
+      report('all CRDs', { delete: (await troupe.kubectl.run(['delete', ...names, '--timeout=60s'])).stderr });
   } finally {
     await removeTroupe(troupe);
   }
@@ -39,7 +42,7 @@ function report(name: string, findings: Readonly<Record<string, string>>): void 
   const steps = Object.entries(findings);
   const bad = steps.filter(([, said]) => said !== '');
   process.stdout.write(
-    `${bad.length === 0 ? 'ok  ' : 'BAD '} ${name.padEnd(64)} ${steps.map(([step, said]) => (said ? `[${step}]` : step)).join(', ')}\n`,
+    `${bad.length === 0 ? 'ok  ' : 'FAIL'} ${name.padEnd(64)} ${steps.map(([step, said]) => (said ? `[${step}]` : step)).join(', ')}\n`,
   );
   for (const [step, said] of bad) process.stdout.write(`     ${step}: ${said.replaceAll('\n', '\n       ')}\n`);
   if (bad.length > 0) process.exitCode = 1;
