@@ -1,4 +1,4 @@
-/** Gateways and routes as the Gateway API's compiler receives them, written briefly. */
+/** Builds Gateways and routes in the form in which the Gateway API compiler receives them. */
 import { parse } from 'yaml';
 import { buildRoutingTable } from '../../networking/proxy/routing-plan.js';
 import type {

@@ -1,4 +1,7 @@
-/** What the house asks of every source file: who may import whom, and that time, chance and the environment come through ports. */
+/**
+ * The rules for all source files: which directory may import which, and that time, randomness and the environment are
+ * accessed through ports.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,4 @@
-/** Every rule that the simulation must miss when it is taken out, with the lives that must notice. */
+/** Lists all mutations, each with the kind of simulation that must detect it. */
 import { fullMutations } from './full/full-mutations.js';
 import { feedMutations } from './hosts/feed-mutations.js';
 import { hostMutations } from './hosts/host-mutations.js';

@@ -1,4 +1,7 @@
-/** A client outside the cluster: requests through the gateway's core with real bodies, and the answers, or what may have become of them. */
+/**
+ * An external client. It sends requests with real bodies through the gateway's core, and returns the response, or that
+ * the outcome is unknown.
+ */
 import type { ApiRequest, ResponseSink } from '../../gateway/api-request.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

@@ -1,4 +1,6 @@
-/** Checks every commit the moment it is durable. Knows nothing of the code under test but Kubernetes' objects. */
+/**
+ * Checks every commit as soon as it is durable. It knows only Kubernetes' objects, and nothing of the code under test.
+ */
 import type { LogEntry } from '../../runtime/snapshots/snapshot-store.js';
 import type { KubeObject, Node, Pod, Service } from '../../schemas/meta/object.js';
 import { BatchAudit } from './batch-audit.js';

@@ -1,4 +1,7 @@
-/** Judges Jobs and CronJobs by all that was ever stored of them. Where the store has lost some of it, what is left is gone through anew. */
+/**
+ * Checks Jobs and CronJobs against their whole stored history. If the store loses part of that history, the rest is
+ * checked again.
+ */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { CronAudit } from './cron-audit.js';
 import { JobAudit } from './job-audit.js';

@@ -1,4 +1,4 @@
-/** What must have struck whole clusters of one process over the seeds of a suite. */
+/** The faults that the seeds of the single-process suite must cover. */
 import type { FaultKind } from './faults.js';
 
 export const clusterFaultsExpected: readonly FaultKind[] = [

@@ -1,4 +1,4 @@
-/** A whole cluster in one world: a disk, the control plane's process (which may die and come again), and machines with their agents. */
+/** A simulated cluster: a disk, a control-plane process that can crash and restart, and nodes with their agents. */
 import { SimulatedNetwork } from '../../node-agent/containers/simulated-network.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import { StatusError } from '../../schemas/errors.js';

@@ -1,4 +1,7 @@
-/** Judges what controllers do by what they could see when they looked: no rollout goes below or beyond its limits. */
+/**
+ * Checks the writes of controllers against what they could see when they reconciled. No rollout may exceed its limits
+ * in either direction.
+ */
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';

@@ -1,4 +1,7 @@
-/** Is the cluster what was asked? Judged from what is durable and what runs on the machines, not from what anybody says. */
+/**
+ * Checks that the cluster has converged to the desired state. It uses the durable objects and the containers on the
+ * nodes, and trusts no reported status.
+ */
 import type { Deployment, KubeObject, Node, Pod, ReplicaSet } from '../../schemas/meta/object.js';
 import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
 import { type JudgedServices, serviceProblems } from './modelled-services.js';

@@ -1,4 +1,7 @@
-/** Each minute of a CronJob has its run, and only one, as its policy says: judged at each commit, and in calm weather by what should be there. */
+/**
+ * Checks that each scheduled minute of a CronJob gets exactly one run, subject to its policy. It checks each commit
+ * and, while there are no faults, that no run is missing.
+ */
 import { controllerOf, type CronJob, type Job, type KubeObject } from '../../schemas/meta/object.js';
 import { isOver } from './job-audit.js';
 

@@ -1,4 +1,7 @@
-/** Who has to go when a machine's disk is full: never a pod that keeps to its request while another doesn't, and nobody while there is room. */
+/**
+ * Checks evictions for disk pressure. A pod within its request is never evicted while another exceeds its own, and no
+ * pod is evicted while there is space.
+ */
 import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { diskBytes, GIB, type SimDisk } from './sim-disk.js';

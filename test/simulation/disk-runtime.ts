@@ -1,4 +1,7 @@
-/** Simulated containers and volumes that take room on a disk. Images have to be pulled, and whoever deletes one that is in use is found out. */
+/**
+ * Simulated containers and volumes that use disk space. Images must be pulled, and deleting an image that is in use is
+ * detected.
+ */
 import { type ContainerSpec, type ImageInfo, RuntimeError } from '../../node-agent/containers/container-runtime.js';
 import { SimulatedRuntime, type SimulatedRuntimeOptions } from '../../node-agent/containers/simulated-runtime.js';
 import { fullName } from '../../node-agent/housekeeping/pulled-images.js';

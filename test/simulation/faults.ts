@@ -1,4 +1,7 @@
-/** What may go wrong, how often, and what has: from the seed. Off before the storm and after it. */
+/**
+ * Chooses faults and their rates from the seed, and counts those that occurred. Faults are enabled only during the
+ * fault phase.
+ */
 import type { BatchOutcome, StoreFaults, StoreOperation } from '../../runtime/snapshots/store-faults.js';
 import type { SeededRandom } from './world/seeded-random.js';
 import type { BusFaults } from './world/sim-bus.js';

@@ -1,4 +1,4 @@
-/** What became durable, per type in revision order: the truth that everything else is compared with. */
+/** The durable commits of each type in revision order, which are the reference for all checks. */
 import type { LogEntry } from '../../runtime/snapshots/snapshot-store.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';

@@ -1,4 +1,4 @@
-/** Each end of a Job's pod is counted exactly once, and no more pods run for it than are wanted: judged at each commit. */
+/** Checks at each commit that a Job counts each terminated pod exactly once, and runs no more pods than desired. */
 import { controllerOf, type Job, type KubeObject, type Pod } from '../../schemas/meta/object.js';
 import { hasTerminated, indexesIn, type JobRun, Parallelism, runOf } from './job-runs.js';
 

@@ -1,4 +1,4 @@
-/** Have Jobs and CronJobs become what was asked? */
+/** Checks that Jobs and CronJobs have converged to their desired state. */
 import { controllerOf, type CronJob, type Job, type KubeObject, type Pod } from '../../schemas/meta/object.js';
 import { isOver } from './job-audit.js';
 import { isFinishedPod } from './pod-room.js';

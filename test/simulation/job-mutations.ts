@@ -1,4 +1,4 @@
-/** Rules of Jobs and CronJobs that are taken out one at a time; the lives of clusters must notice. */
+/** Mutations of the Job and CronJob rules. The cluster simulation must detect each. */
 import type { Mutation } from './mutations.js';
 
 const JOB = 'actors/controllers/workloads/job/';

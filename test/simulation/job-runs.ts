@@ -1,4 +1,4 @@
-/** What became of the pods of one Job, told by what was stored of them alone: the truth that its status is compared with. */
+/** Derives the outcomes of a Job's pods from their stored history alone, as the reference for the Job's status. */
 import type { Job, Pod } from '../../schemas/meta/object.js';
 import { isFinishedPod } from './pod-room.js';
 

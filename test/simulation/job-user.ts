@@ -1,4 +1,6 @@
-/** What users do with Jobs and CronJobs. Their containers end by themselves, and some of them badly (`sim-machine.ts`). */
+/**
+ * Random user operations on Jobs and CronJobs. Their containers exit by themselves, and some fail (`sim-machine.ts`).
+ */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { SetWorld } from './set-user.js';
 import type { SeededRandom } from './world/seeded-random.js';

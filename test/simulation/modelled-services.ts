@@ -1,4 +1,7 @@
-/** The rules of a simulated machine, as a table that outlives its agent, and whether each address in it leads where Kubernetes says. */
+/**
+ * Models the Service rules of a simulated node as a table that outlives its agent, and checks that each address is
+ * routed as Kubernetes specifies.
+ */
 import type { MachinePortsDependencies } from '../../node-agent/network/services/machine-ports.js';
 import type { ServiceRules } from '../../node-agent/network/services/service-rules.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

@@ -1,4 +1,7 @@
-/** Loaded first (`node --import`): changes one module's text as it is loaded. TROUPE_MUTATION names the mutation. */
+/**
+ * A preloaded module (`node --import`) that changes the source of one module while it is loaded. TROUPE_MUTATION names
+ * the mutation.
+ */
 import { registerHooks } from 'node:module';
 import { allMutations } from './all-mutations.js';
 

@@ -1,4 +1,7 @@
-/** Rules that are taken out one at a time: a simulation that does not notice would not notice a bug either. Applied to compiled modules as they are loaded. */
+/**
+ * Mutations, each of which removes one rule. A simulation that does not detect them would not detect a bug either. They
+ * are applied to compiled modules as these are loaded.
+ */
 export interface Mutation {
   readonly name: string;
   /** Below the build folder. */

@@ -1,4 +1,4 @@
-/** A list that a client reads page by page, whatever becomes of the process meanwhile: together the pages must be one state. */
+/** Reads a list page by page, regardless of crashes in between. Together, the pages must show a single state. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ApiClient } from './api-client.js';
 import type { ReadCheck } from './read-check.js';

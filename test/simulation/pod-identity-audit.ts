@@ -1,4 +1,7 @@
-/** Two pods of one ordinal, or of one index of a Job, never have containers at once. Judged by what machines run. */
+/**
+ * Checks that two pods with the same ordinal or Job index never have containers at the same time, based on what the
+ * nodes run.
+ */
 import type { PodIdentity, RuntimeEvent } from '../../node-agent/containers/container-runtime.js';
 import { controllerOf, type Pod } from '../../schemas/meta/object.js';
 import { indexOf } from './job-runs.js';

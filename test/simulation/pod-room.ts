@@ -1,4 +1,7 @@
-/** What a pod needs of a node, counted by other means than the scheduler's: containers' requests alone, in the units that the workload uses. */
+/**
+ * Computes a pod's resource requests independently of the scheduler: container requests only, in the units that the
+ * workload uses.
+ */
 import type { Pod } from '../../schemas/meta/object.js';
 
 export interface Room {

@@ -1,4 +1,7 @@
-/** Judges quotas by what is stored, counted by other means than the product's: no write may bring it above what they allow, and in the end they must say what is there. */
+/**
+ * Checks quotas against the stored objects, counting usage independently of Troupe. No write may exceed a quota, and at
+ * the end each quota's status must match the actual usage.
+ */
 import type { KubeObject, Pod, Service } from '../../schemas/meta/object.js';
 import { cpuMillisOf, isActivePod, roomOf } from './pod-room.js';
 

@@ -1,4 +1,4 @@
-/** The rule of quotas that is taken out; the lives of clusters must notice. */
+/** The mutation of the quota rule. The cluster simulation must detect it. */
 import type { Mutation } from './mutations.js';
 
 export const quotaMutations: readonly Mutation[] = [

@@ -1,4 +1,7 @@
-/** What users do in a namespace with quotas: many writes at once, since one after another can't exceed anything. */
+/**
+ * User operations in a namespace with quotas. It sends many writes at once, because only concurrent writes could exceed
+ * a quota.
+ */
 import { QUOTA_NAMESPACE } from './quota-audit.js';
 import type { SetWorld } from './set-user.js';
 import type { SeededRandom } from './world/seeded-random.js';

@@ -1,4 +1,7 @@
-/** Reads and acknowledged writes against the history: what a client was told must have been true at a moment while it asked. */
+/**
+ * Checks reads and acknowledged writes against the history. Each response must match a state that existed during its
+ * request.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';

@@ -1,4 +1,4 @@
-/** What a simulated client reads of an answer: an object, or the page that comes where no API is served. */
+/** Parses a response for a simulated client: an object, or the page that is returned for a path without an API. */
 import type { ApiResponse } from '../../gateway/api-request.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 

@@ -1,4 +1,7 @@
-/** Judges how Deployments size their ReplicaSets, and how these size themselves, by what a controller could see when it looked. */
+/**
+ * Checks how Deployments scale their ReplicaSets and ReplicaSets their pods, against what the controller could see when
+ * it reconciled.
+ */
 import type { Deployment, KubeObject, Pod, ReplicaSet } from '../../schemas/meta/object.js';
 import type { Judge } from './controller-judge.js';
 import { isAvailable, isActivePod } from './pod-room.js';

@@ -1,4 +1,7 @@
-/** One whole life of a cluster from a seed: it comes up, has a storm of work and faults, and must then come to what was asked. */
+/**
+ * Simulates a single-process cluster from a seed. It starts, goes through a phase of user activity and faults, and must
+ * then converge to the desired state.
+ */
 import { ApiClient } from './api-client.js';
 import { Cluster } from './cluster.js';
 import { Convergence } from './convergence.js';

@@ -1,4 +1,4 @@
-/** Have autoscalers brought their targets to the sizes that the pods' usage asks for, and do they say so? */
+/** Checks that autoscalers have scaled their targets as the pods' usage requires, and report this in their status. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { aimPercent, scaledTargets } from './scaler-user.js';
 

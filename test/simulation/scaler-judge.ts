@@ -1,4 +1,4 @@
-/** Judges the sizes that an autoscaler gives its target, by the bounds that it had when the look began. */
+/** Checks each replica count that an autoscaler sets against the bounds that it had when the reconcile began. */
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { World } from './world/world.js';

@@ -1,4 +1,4 @@
-/** Rules of ReplicationControllers and autoscalers that are taken out one at a time; the lives of clusters must notice. */
+/** Mutations of the ReplicationController and autoscaler rules. The cluster simulation must detect each. */
 import type { Mutation } from './mutations.js';
 
 const AUTOSCALING = 'actors/controllers/autoscaling/';

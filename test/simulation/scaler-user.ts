@@ -1,4 +1,4 @@
-/** What users do with ReplicationControllers, and with autoscalers of these and of the other users' workloads. */
+/** Random user operations on ReplicationControllers, and on autoscalers for these and for other users' workloads. */
 import type { SetWorld } from './set-user.js';
 import type { SeededRandom } from './world/seeded-random.js';
 

@@ -1,4 +1,4 @@
-/** A process that lives the seeds that it is told, until nobody tells it any more. */
+/** A worker process that runs the seeds that its parent sends, until the parent disconnects. */
 import { failureText, type SimulationKind, simulationKinds } from './simulation-kinds.js';
 
 export interface WorkerOrder {

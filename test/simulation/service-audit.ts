@@ -1,4 +1,4 @@
-/** Who has which address and which port of the nodes, from the Services and reservations as they are stored. */
+/** Checks the allocation of cluster IPs and node ports, based on the stored Services and reservations. */
 import type { KubeObject, Service } from '../../schemas/meta/object.js';
 
 type Current = (type: string) => ReadonlyMap<string, { readonly object: KubeObject | undefined }>;

@@ -1,4 +1,4 @@
-/** Have StatefulSets and DaemonSets become what was asked? */
+/** Checks that StatefulSets and DaemonSets have converged to their desired state. */
 import type { KubeObject, Node, Pod } from '../../schemas/meta/object.js';
 import { isFinishedPod } from './pod-room.js';
 

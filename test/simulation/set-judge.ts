@@ -1,4 +1,6 @@
-/** Judges what DaemonSets and StatefulSets do to their pods, by what a controller could see when it looked. */
+/**
+ * Checks what DaemonSets and StatefulSets do to their pods, against what the controller could see when it reconciled.
+ */
 import type { KubeObject, Node, Pod } from '../../schemas/meta/object.js';
 import type { Judge } from './controller-judge.js';
 import { isAvailable, isActivePod } from './pod-room.js';

@@ -1,4 +1,4 @@
-/** What users do with StatefulSets and DaemonSets. Some templates can't start, until somebody mends them. */
+/** Random user operations on StatefulSets and DaemonSets. Some pod templates cannot start until a user fixes them. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Answer } from './api-client.js';
 import type { SeededRandom } from './world/seeded-random.js';

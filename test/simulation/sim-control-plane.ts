@@ -1,4 +1,7 @@
-/** One life of the control plane's process: everything between the store and the gateway's core, as `npm start` puts it together, but for sockets and disks. */
+/**
+ * One run of the control-plane process: everything from the store to the gateway's core, assembled as by `npm start`,
+ * without sockets or disks.
+ */
 import { ApiServerFactory } from '../../server/api/api-server.js';
 import { ClusterControllers } from '../../server/wiring/cluster-controllers.js';
 import { actorTypes, ClusterActors } from '../../server/wiring/cluster-actors.js';

@@ -1,4 +1,7 @@
-/** The one disk of a simulated machine: its images, what containers write, and the folders of pods. It has been in use for a while before its life begins. */
+/**
+ * The disk of a simulated node: images, data written by containers, and pod directories. It is already partly used when
+ * the simulation starts.
+ */
 import type { PersistedText } from '../../node-agent/housekeeping/persisted-text.js';
 import { fullName } from '../../node-agent/housekeeping/pulled-images.js';
 import type { Observed } from '../../node-agent/housekeeping/thresholds.js';

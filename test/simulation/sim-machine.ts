@@ -1,4 +1,4 @@
-/** One simulated machine: its hardware and containers outlive its agent, which may crash and come again. */
+/** A simulated node. Its hardware and containers outlive its agent, which can crash and restart. */
 import type { Bus } from '../../bus/bus.js';
 import { MemoryAgentState } from '../../node-agent/node/agent-state.js';
 import type { HousekeepingContext, Housekeeping } from '../../node-agent/node/lazy-housekeeping.js';

@@ -1,4 +1,7 @@
-/** A client that lists, watches and resumes for ever, and checks each event against the history: no gap, no duplicate, no step back. */
+/**
+ * A client that lists, watches and resumes continuously, and checks each event against the history: no gaps, duplicates
+ * or reordering.
+ */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import { ApiClient } from './api-client.js';

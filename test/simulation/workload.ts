@@ -1,4 +1,7 @@
-/** Users: each does one random thing after the other, checks what it is answered, and remembers what it cannot know. */
+/**
+ * Simulated users. Each performs random operations, checks the responses, and remembers the writes whose outcome is
+ * unknown.
+ */
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { ApiClient, type Answer } from './api-client.js';
 import type { Cluster } from './cluster.js';

@@ -1,4 +1,7 @@
-/** A storage driver with real mounts: each volume is a folder of this machine. It is served as vendors' are, with the socket of a registrar. Tests may stop it before or after any call. */
+/**
+ * A CSI driver with real mounts, in which each volume is a local directory. Like a vendor's driver, it also serves a
+ * registrar socket. Tests can stop it before or after any call.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

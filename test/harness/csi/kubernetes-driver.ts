@@ -1,4 +1,7 @@
-/** The storage driver with which Kubernetes tests itself, and the registrar that vendors ship, as `npm run check:csi` builds them. Tests may stop it before or after any call. */
+/**
+ * Runs the CSI driver of Kubernetes' own tests and the standard registrar, as built by `npm run check:csi`. Tests can
+ * stop it before or after any call.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The driver as a program: `node main.js KUBELET_FOLDER DATA_FOLDER`. It ends with SIGTERM, and leaves its mounts as vendors' drivers do. */
+/**
+ * Runs the directory driver as a process: `node main.js KUBELET_DIRECTORY DATA_DIRECTORY`. It exits on SIGTERM and
+ * leaves its mounts in place, as vendors' drivers do.
+ */
 import { DirectoryDriver } from './directory-driver.js';
 
 const [, , root = '', data = ''] = process.argv;

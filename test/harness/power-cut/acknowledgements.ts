@@ -1,4 +1,7 @@
-/** What a recorded process tells while it works, each in the moment in which its caller would know it. One JSON line each. */
+/**
+ * The results that a recorded process reports, one JSON line each, at the moment when the store's caller would learn
+ * them.
+ */
 
 /** Of one write: `[revision, kind, key, digest of the bytes]`. */
 export type AcknowledgedEntry = readonly [number, 'put' | 'delete' | 'marker', string, string];

@@ -1,4 +1,4 @@
-/** Bodies of the recorded writes: each says what it is, and can be checked by itself. */
+/** Bodies of the recorded writes. Each one identifies itself, so it can be verified without other data. */
 import { createHash } from 'node:crypto';
 
 const DIGEST_CHARS = 12;

@@ -1,4 +1,7 @@
-/** Which images a power cut may leave at a moment of a recording: the extremes, and samples from a seed of what lies between. */
+/**
+ * Generates the disk images that a power cut could leave at one moment of a recording: the extreme cases, and seeded
+ * samples between them.
+ */
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import { type Moment, type RecordedDisk, type RecordedFile, SECTOR } from './recorded-disk.js';
 

@@ -1,4 +1,4 @@
-/** Cuts the power at many moments of a recording, and has what the disk may then hold opened and checked. */
+/** Simulates a power cut at many moments of a recording, and opens and checks each disk image that could result. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { SeededRandom } from '../../simulation/world/seeded-random.js';

@@ -1,4 +1,7 @@
-/** What a process did to the disk, in the order in which strace saw it, and what it told meanwhile. `at` is the event's place in the recording. */
+/**
+ * The disk operations and acknowledgements of a process, in the order in which strace saw them. `at` is the event's
+ * position in the recording.
+ */
 
 /** A write or sync has begun at its event; `end` says when it was over, since another thread's may lie between. */
 export type DiskEvent =

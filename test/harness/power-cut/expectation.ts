@@ -1,4 +1,4 @@
-/** What a store must hold that is opened after a power cut, given what was told before it. */
+/** What a store must contain after a power cut, given what it acknowledged before. */
 import type { AskRecord } from '../../../runtime/snapshots/snapshot-store.js';
 import type { TypeContent } from './store-content.js';
 import type { Acknowledgement, RecordedAcknowledgement, AcknowledgedEntry } from './acknowledgements.js';

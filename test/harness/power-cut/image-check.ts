@@ -1,4 +1,7 @@
-/** Opens images of a data folder with the real store, and says what is wrong with each. A program of its own, since a damaged file may end it: `image-check.js TOLD`. */
+/**
+ * Opens images of a data directory with the real store, and reports what is wrong with each. It runs as a separate
+ * process, because a damaged file can crash it: `image-check.js ACKNOWLEDGEMENTS_FILE`.
+ */
 import { readFileSync } from 'node:fs';
 import { SystemTurn } from '../../../runtime/process/turn.js';
 import { LmdbStore } from '../../../runtime/snapshots/lmdb-store.js';

@@ -1,4 +1,4 @@
-/** Has images checked by the program that opens them, and survives its end. */
+/** Passes disk images to the image-check process, and survives its crashes. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

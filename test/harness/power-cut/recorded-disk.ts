@@ -1,7 +1,8 @@
 /**
- * The disk below a recording: what is on it for certain, and what the machine's memory holds besides. A file is kept by sectors of 512 bytes; each has the
- * content that is durable and the later ones, oldest first, since the page cache writes a page as it is at that moment: an image holds a sector in any of
- * its states, never a mixture. The same goes for the file's size.
+ * Models the disk under a recording: what is certainly durable, and what is only in the page cache. Files are tracked
+ * in sectors of 512 bytes. Each sector has its durable content and its later contents, oldest first. The page cache
+ * writes a page as it is at that moment, so an image holds a sector in any one of these states, never a mixture. The
+ * same applies to the file's size.
  */
 import { dirname } from 'node:path';
 import type { DiskEvent } from './disk-event.js';

@@ -1,6 +1,7 @@
 /**
- * One life of a process that uses the embedded store as Troupe does, made to be recorded: opens it, claims, commits from many writers, trims, tells what
- * it was answered, and ends as its plan says. A program of its own: `recorded-process.js PLAN`.
+ * A process to be recorded, which uses the embedded store as Troupe does: `recorded-process.js PLAN`. It opens the
+ * store, claims shards, commits from many writers, trims the log, reports each acknowledgement, and exits as its plan
+ * specifies.
  */
 import { openSync, writeSync } from 'node:fs';
 import { setTimeout as after } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Lives of the store, one after the other on one folder, each recorded by strace. */
+/** Runs several store processes in sequence on one directory, and records each with strace. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';

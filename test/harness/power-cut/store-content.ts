@@ -1,4 +1,4 @@
-/** All that a store says about one type, in the words of what is told. */
+/** Reads everything that a store holds of one type, in the same form as the acknowledgements. */
 import { isDeepStrictEqual } from 'node:util';
 import type { LogEntry, SnapshotStore, StoreType } from '../../../runtime/snapshots/snapshot-store.js';
 import { digestOf, isBodyOf } from './body.js';

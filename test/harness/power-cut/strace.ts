@@ -1,4 +1,4 @@
-/** The strace that records, if it may: some containers forbid tracing. */
+/** Finds strace and checks that it works, since some containers forbid tracing. */
 import { spawnSync } from 'node:child_process';
 import { findServer } from '../debian-binary.js';
 

@@ -1,4 +1,7 @@
-/** Reads strace's text (`-f -y -xx`) into disk events, and fails on whatever could change the data file unseen: then the recording would prove nothing. */
+/**
+ * Parses the output of `strace -f -y -xx` into disk events. It fails on any call that could change the data file
+ * invisibly, because the recording would then prove nothing.
+ */
 import type { DiskEvent } from './disk-event.js';
 
 /** strace's names of the calls that are recorded or would blind the recording. */

@@ -1,4 +1,7 @@
-/** NetworkPolicies for the client and the ends of generated Services, with their labels, namespaces and named ports. */
+/**
+ * Generates NetworkPolicies for the client and the endpoints of generated Services, with labels, namespaces and named
+ * ports.
+ */
 import { aPolicyCluster, type PolicyCluster, type PolicyWords } from '../../model/policy-cluster.js';
 import { seededPick } from '../any-fields.js';
 import { ENDPOINT_PORTS, POD, POD_ENDPOINTS } from './generated-services.js';

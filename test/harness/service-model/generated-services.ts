@@ -1,4 +1,7 @@
-/** Sets of Services, EndpointSlices and nodes as a cluster may store them, from a seed: few addresses and ports, so that they meet. */
+/**
+ * Generates valid sets of Services, EndpointSlices and nodes from a seed. They use few addresses and ports, so that
+ * these often collide.
+ */
 import type { Random } from '../../../runtime/process/random.js';
 
 export interface GeneratedEndpoint {

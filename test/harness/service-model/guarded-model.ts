@@ -1,4 +1,7 @@
-/** The slow models of Services and of NetworkPolicies together: a policy judges a connection by the end that it is led to, never by the Service's address. */
+/**
+ * Combines the reference models of Services and NetworkPolicies. A policy applies to the endpoint that a connection is
+ * routed to, never to the Service's address.
+ */
 import type { Attempt, PolicyCluster } from '../../model/policy-cluster.js';
 import { mayConnect } from '../../model/policy-model.js';
 import {

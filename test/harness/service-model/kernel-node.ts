@@ -1,4 +1,7 @@
-/** A node with the product's rules in a real kernel, a pod, the ends of Services and somebody outside: four network namespaces that end with the test. */
+/**
+ * Loads Troupe's rules into a real kernel. Four network namespaces, removed after the test, hold the node, a pod, the
+ * Services' endpoints and an external client.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';

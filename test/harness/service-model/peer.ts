@@ -1,4 +1,7 @@
-/** One network namespace of a test, told by lines of JSON what to do there. Started by kernel-node.ts. */
+/**
+ * Runs in one network namespace of a test, and executes commands that it receives as lines of JSON. kernel-node.ts
+ * starts it.
+ */
 import dgram from 'node:dgram';
 import { writeFile } from 'node:fs/promises';
 import net from 'node:net';

@@ -1,4 +1,6 @@
-/** The product's answer to the same objects: feeds, fronts, and who has which. */
+/**
+ * Computes the Service frontends that Troupe derives from generated objects, for comparison with the reference model.
+ */
 import { endpointSliceFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { FrontendClaims } from '../../../networking/services/frontend-claims.js';

@@ -1,4 +1,7 @@
-/** What the product tells a node of generated policies. One kernel stands for the nodes of all pods. */
+/**
+ * Computes the policy data that Troupe sends to a node for generated NetworkPolicies. One kernel represents the nodes
+ * of all pods.
+ */
 import type { HeldAddress } from '../../../node-agent/network/policies/policy-rules.js';
 import { memberItem, type PolicyItem, ruleItems } from '../../../networking/policies/policy-feed.js';
 import { membersOf, nodeRules } from '../../../networking/policies/node-rules.js';

@@ -1,6 +1,7 @@
 /**
- * What Kubernetes promises of one connection, read off the stored objects each time anew: no fronts, no maps, nothing that the product has. Written after the API's documentation of
- * Services and after kube-proxy, whose words are in the comments.
+ * A reference model of where Kubernetes routes one connection. It reads the stored objects for each query, and uses
+ * none of Troupe's frontends or maps. It follows the Service API documentation and kube-proxy, which the comments
+ * quote.
  */
 import type { GeneratedCluster, GeneratedEndpoint, GeneratedService } from './generated-services.js';
 import { EXTERNAL_ADDRESS, NODE_ADDRESS } from './generated-services.js';

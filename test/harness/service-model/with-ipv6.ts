@@ -1,4 +1,4 @@
-/** A model's world with the other family of addresses. */
+/** Converts the addresses of a generated cluster to IPv6. */
 import { PAIRED_BITS, PairedAddresses } from '../../../networking/services/paired-addresses.js';
 
 const six = new PairedAddresses('the model');

@@ -1,4 +1,7 @@
-/** Rules of the fence that are taken out one at a time; the lives of keepers must notice, and `npm run check:store` can try them on real servers. In the form of mutations.ts, whose hook applies them. */
+/**
+ * Mutations of the failover fencing rules, in the format of mutations.ts. The failover simulation must detect each, and
+ * `npm run check:store` can apply them to real servers.
+ */
 import type { Mutation } from '../mutations.js';
 
 export const failoverMutations: readonly Mutation[] = [

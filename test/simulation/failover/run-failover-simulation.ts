@@ -1,4 +1,7 @@
-/** One life of three control machines from a seed: clients write and read on all sides, a storm of faults comes, and afterwards everything acknowledged is there. */
+/**
+ * Simulates three control-plane nodes from a seed. Clients write and read from all locations while faults are injected.
+ * Afterwards, every acknowledged write must exist.
+ */
 import type { SeedReport } from '../simulation-kinds.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';

@@ -1,4 +1,7 @@
-/** A control machine: a Redis, a keeper and the kernel's addresses, which die, freeze and are cut off by themselves or together. */
+/**
+ * A simulated control-plane node: Redis, a failover manager and the kernel's addresses. They crash, freeze and are
+ * partitioned, separately or together.
+ */
 import type { VirtualIps } from '../../../fleet/failover/virtual-ips.js';
 import { FailoverManager } from '../../../fleet/failover/failover-manager.js';
 import { ServerGoneError, type StoreServer } from '../../../fleet/failover/store-server.js';

@@ -1,4 +1,7 @@
-/** What connects machines, and the addresses that they have: a kernel takes one back by itself, also while everything else of its machine is frozen or dead. */
+/**
+ * The network between simulated machines, and their addresses. The kernel expires an address by itself, even while all
+ * processes of the machine are frozen or dead.
+ */
 import { failoverTimings, ownerExpiryMs } from '../../../fleet/failover/failover-timings.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';

@@ -1,4 +1,7 @@
-/** One process of Redis as far as replication goes: streams, offsets, partial and full copies, a file that is whole only some time after a full copy. */
+/**
+ * Models the replication of one Redis process: streams, offsets, partial and full resynchronization, and a file that is
+ * complete only some time after a full resynchronization.
+ */
 import { NOWHERE } from '../../../fleet/failover/nowhere.js';
 import type { StoreServerState } from '../../../fleet/failover/store-server.js';
 import type { TermMarker } from '../../../fleet/failover/view.js';

@@ -1,4 +1,7 @@
-/** The view as most machines agree on it: one value, read and swapped at one moment, or no answer at all. */
+/**
+ * Models the view that a majority of machines agrees on: a single value that is read and swapped atomically, unless the
+ * request gets no response.
+ */
 import type { ReadView, ViewRegister } from '../../../fleet/failover/view-register.js';
 import type { FleetView } from '../../../fleet/failover/view.js';
 import type { SimProcess } from '../world/sim-process.js';

@@ -1,4 +1,4 @@
-/** Writes and reads at the store's address from one place for as long as it is let, and remembers what was acknowledged. */
+/** Writes and reads at the store's address from one location until it is stopped, and records what was acknowledged. */
 import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';

@@ -1,4 +1,7 @@
-/** What happens to processes: one accident at a time, by chance or at a named moment of the protocol, and scenes in which one thing goes wrong for long. */
+/**
+ * Injects process faults: one at a time, at random or at a named point of the protocol, and in scenarios in which one
+ * fault lasts long.
+ */
 import type { Phase } from '../hosts/host-faults.js';
 import { hostNameOf } from '../hosts/host-faults.js';
 import type { SimProcess } from '../world/sim-process.js';

@@ -1,4 +1,7 @@
-/** Whoever holds an agent's rights, and lies: it may speak on its node's own subject alone, and what it says there must change nothing that is not its node's. */
+/**
+ * A malicious client with an agent's permissions. It can publish only on its node's subject, and its forged messages
+ * must change nothing that belongs to another node.
+ */
 import { NoResponderError, AskTimeoutError } from '../../../bus/bus.js';
 import { nodeUpSubject } from '../../../bus/subjects.js';
 import { StatusError } from '../../../schemas/errors.js';

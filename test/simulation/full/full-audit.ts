@@ -1,4 +1,7 @@
-/** What must hold where whole control planes come and go, checked at each commit: of ownership (HostAudit), and of what pods, nodes and taints become. */
+/**
+ * The invariants of the full simulation, checked at each commit: ownership (HostAudit), and the transitions of pods,
+ * nodes and taints.
+ */
 import type { LogEntry } from '../../../runtime/snapshots/snapshot-store.js';
 import type { KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
 import { BatchAudit } from '../batch-audit.js';

@@ -1,4 +1,6 @@
-/** What lives of whole control planes must have met, or they prove less than they say. */
+/**
+ * The situations that the seeds of the full simulation must cover. Without them, a passing run would prove too little.
+ */
 import type { FullFault, FullPhase } from './full-faults.js';
 
 export const fullPromise =

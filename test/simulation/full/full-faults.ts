@@ -1,4 +1,4 @@
-/** What may go wrong for whole control planes: the faults of hosts, and processes that lose the bus, for a while or all at once. */
+/** The faults of the full simulation: those of hosts, and processes that lose the bus temporarily or all at once. */
 import { changesSubject } from '../../../bus/subjects.js';
 import type { BatchOutcome } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';

@@ -1,4 +1,7 @@
-/** A gateway as `troupe gateway` puts it together, but for sockets, and a client's requests to it: the answer, or what may have become of them. */
+/**
+ * A gateway assembled as by `troupe gateway`, without sockets. A request returns the response, or that its outcome is
+ * unknown.
+ */
 import { ApiServerFactory } from '../../../server/api/api-server.js';
 import { readerSharing } from '../../../server/cluster/sharing.js';
 import { ensureObjects } from '../../../server/control-plane/ensure-objects.js';

@@ -1,4 +1,4 @@
-/** What is in the store now: the truth that everything else is compared with. */
+/** The current content of the store, which is the reference for all checks. */
 import type { LogEntry } from '../../../runtime/snapshots/snapshot-store.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { encodeResourceVersion } from '../../../schemas/meta/resource-version.js';

@@ -1,4 +1,4 @@
-/** One host with everything that a host has: the same parts as `troupe host` puts together, on other ports. Its process may die, freeze and come again. */
+/** A host assembled as by `troupe host`, on simulated ports. Its process can crash, freeze and restart. */
 import type { DependencyContainer } from 'tsyringe';
 import { type ClusterHost, ClusterHostFactory } from '../../../server/cluster/cluster-host.js';
 import { hostSharing } from '../../../server/cluster/sharing.js';

@@ -1,4 +1,7 @@
-/** A machine among whole control planes: what runs on it is watched, and what its agent stops is judged against what is stored. */
+/**
+ * A node of the full simulation. Its containers are observed, and each one that its agent stops is checked against the
+ * stored objects.
+ */
 import type { SimulatedNetwork } from '../../../node-agent/containers/simulated-network.js';
 import { isFinishedPod } from '../pod-room.js';
 import { machineCpuMillis, SimMachine } from '../sim-machine.js';

@@ -1,4 +1,4 @@
-/** Rules of scheduling and nodes over many processes that are taken out one at a time; the lives of whole control planes must notice. */
+/** Mutations of the scheduling and node rules that span several processes. The full simulation must detect each. */
 import type { Mutation } from '../mutations.js';
 
 export const fullMutations: readonly Mutation[] = [

@@ -1,4 +1,4 @@
-/** A user: does one random thing after the other, by any gateway, and checks that what was acknowledged is there. */
+/** A user who performs random operations through any gateway, and checks that acknowledged writes exist. */
 import { sleep } from '../../../runtime/process/clock.js';
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import type { Answer } from '../api-client.js';

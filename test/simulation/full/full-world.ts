@@ -1,4 +1,7 @@
-/** Several hosts with whole control planes, gateways, machines and one store, over one bus: what a life of them stands on. */
+/**
+ * The environment of the full simulation: several hosts with complete control planes, gateways, nodes, one store and
+ * one bus.
+ */
 import { SimulatedNetwork } from '../../../node-agent/containers/simulated-network.js';
 import { controllerType, slotsOf } from '../../../runtime/snapshots/slots.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';

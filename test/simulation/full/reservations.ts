@@ -1,6 +1,6 @@
 /**
- * What bidders hold in reserve, and when they are awarded something: seen from outside, by wrapping the ledger's and the bidder's methods, since no protocol tells it.
- * A process is known by its clock.
+ * Observes the reservations and awards of bidders. No protocol exposes them, so this wraps methods of the ledger and
+ * the bidder. A process is identified by its clock.
  */
 import { RecoveryHold } from '../../../actors/scheduler/auction/recovery-hold.js';
 import { BidderActor } from '../../../actors/scheduler/bidding/bidder-actor.js';

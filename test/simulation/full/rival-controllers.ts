@@ -1,6 +1,7 @@
 /**
- * Two hosts run one controller at once: the store ends a lease before its time, as when its clock jumps, and the host hears of that only when its own clock says so.
- * Meanwhile pods of a Job end, and that host learns late what becomes of them.
+ * Makes two hosts run the same controller at once. The store expires a lease early, as after a clock jump, and the host
+ * notices only when the lease expires by its own clock. Meanwhile, pods of a Job terminate, and that host receives
+ * their changes late.
  */
 import { controllerType } from '../../../runtime/snapshots/slots.js';
 import { hosts as limits } from '../../../schemas/limits.js';

@@ -1,4 +1,7 @@
-/** One life of several whole control planes from a seed: they come up, scenes of faults follow while users work, and afterwards everything is as it was asked. */
+/**
+ * Simulates several complete control planes from a seed. They start, and fault scenarios run while users work.
+ * Afterwards, the cluster must converge to the desired state.
+ */
 import { Convergence } from '../convergence.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';

@@ -1,4 +1,7 @@
-/** A life in which a custom type comes and goes while hosts, gateways and the store do as well. Nothing of it may outlive its definition, and nothing acknowledged be lost. */
+/**
+ * Simulates a CRD that is created and deleted while hosts, gateways and the store restart. No custom resource may
+ * outlive its CRD, and no acknowledged write may be lost.
+ */
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';
 import { FullWorld } from './full-world.js';

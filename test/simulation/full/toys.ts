@@ -1,4 +1,4 @@
-/** A custom type that users define, fill and drop again by any gateway. */
+/** A custom resource type that users define, populate and delete through any gateway. */
 import { sleep } from '../../../runtime/process/clock.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';

@@ -1,4 +1,7 @@
-/** Rules of how readers follow the store (docs/concepts/protocol.md, Changes) that are taken out one at a time; the lives of hosts must notice. In the form of mutations.ts. */
+/**
+ * Mutations of how readers follow the store (docs/concepts/protocol.md, Changes), in the format of mutations.ts. The
+ * host simulation must detect each.
+ */
 import type { Mutation } from '../mutations.js';
 
 const feed = 'runtime/views/change-feed.js';

@@ -1,4 +1,7 @@
-/** What must hold wherever hosts come and go: checked at each commit, and at each answer against what was true while it was asked. */
+/**
+ * The invariants of hosts that join and leave. It checks each commit, and checks each response against the states that
+ * existed during its request.
+ */
 import type { CommitEntry, LogEntry, OwnerToken } from '../../../runtime/snapshots/snapshot-store.js';
 import { decodeResourceVersion, encodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { World } from '../world/world.js';

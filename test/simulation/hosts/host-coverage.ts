@@ -1,4 +1,4 @@
-/** What must have struck hosts over the seeds of a suite: each fault in each phase of the protocol that it can strike in. */
+/** What the seeds of the host suite must cover: each fault in each phase of the protocol in which it can occur. */
 const phases = ['renew', 'look', 'claim', 'claimed', 'sent', 'committed', 'catch-up', 'release'];
 const struck = phases.flatMap((phase) => ['crash', 'freeze'].map((fault) => `${fault} × ${phase}`));
 const lostCalls = phases

@@ -1,4 +1,4 @@
-/** What may go wrong for hosts, how often, and where in the protocol it has: all from the seed. */
+/** Chooses the faults of hosts and their rates from the seed, and records the protocol phase in which each occurred. */
 import type { BatchOutcome, StoreFaults, StoreOperation } from '../../../runtime/snapshots/store-faults.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';

@@ -1,4 +1,4 @@
-/** A gateway as its clients see it: the core of the real one over caches that follow the store, and the requests that only read. */
+/** A gateway for read-only requests: the real gateway's core, on caches that follow the store. */
 import type { ApiRequest, ResponseSink } from '../../../gateway/api-request.js';
 import { versionInfo } from '../../../gateway/discovery/version.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';

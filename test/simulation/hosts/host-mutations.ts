@@ -1,4 +1,4 @@
-/** Rules of ownership that are taken out one at a time; the lives of hosts must notice. In the form of mutations.ts, whose hook applies them. */
+/** Mutations of the ownership rules, in the format of mutations.ts. The host simulation must detect each. */
 import type { Mutation } from '../mutations.js';
 
 export const hostMutations: readonly Mutation[] = [

@@ -1,4 +1,7 @@
-/** A user behind a gateway: asks resource actors over the bus, and checks each answer against what was true while it waited. */
+/**
+ * A user behind a gateway. It sends requests to resource actors over the bus, and checks each response against the
+ * states that existed during the request.
+ */
 import { BusDirectory } from '../../../runtime/actor/bus-directory.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { StatusError } from '../../../schemas/errors.js';

@@ -1,6 +1,7 @@
 /**
- * A client that lists, watches and resumes for ever, at one gateway or another. It checks what the API promises of watches: no gap, no double, no step back, nothing from
- * before a loss to one who has seen what came after it; and 410 for exactly those who have seen what is lost.
+ * A client that lists, watches and resumes continuously, at any gateway. It checks the API's guarantees for watches: no
+ * gaps, duplicates or reordering; no event from before a data loss after a later one; and 410 for exactly the clients
+ * that saw lost writes.
  */
 import type { ResponseSink } from '../../../gateway/api-request.js';
 import { sleep } from '../../../runtime/process/clock.js';

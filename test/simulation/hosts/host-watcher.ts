@@ -1,4 +1,7 @@
-/** What a process's caches are told of the types: every change once, in order, with what was committed; and in the end exactly what the store has. */
+/**
+ * Checks the changes that a process's caches receive: each change once, in order, with the committed content. At the
+ * end, the caches must equal the store.
+ */
 import { sleep } from '../../../runtime/process/clock.js';
 import type { ChangeEvent } from '../../../runtime/views/change.js';
 import type { TypeCaches } from '../../../runtime/views/type-caches.js';

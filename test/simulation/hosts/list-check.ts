@@ -1,4 +1,4 @@
-/** Lists and reads through a gateway: what they show must be one state that was true while it was asked for. */
+/** Checks lists and gets through a gateway. Each must show a single state that existed during the request. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { World } from '../world/world.js';

@@ -1,4 +1,7 @@
-/** A controller of the simulated hosts: it keeps a service account for each config map of the users. Each run checks what controllers are promised of their views. */
+/**
+ * A controller for the simulated hosts, which maintains a ServiceAccount for each ConfigMap of the users. Each
+ * reconcile checks the guarantees that views give to controllers.
+ */
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,

@@ -1,4 +1,7 @@
-/** One life of several hosts from a seed: they share the shards out, a storm of faults comes, and afterwards everything is served where it ranks. */
+/**
+ * Simulates several hosts from a seed. They divide the shards, and then faults are injected. Afterwards, each shard
+ * must be served by the host that ranks first for it.
+ */
 import { feed } from '../../../schemas/limits.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
 import { slotOf, slotsOf } from '../../../runtime/snapshots/slots.js';

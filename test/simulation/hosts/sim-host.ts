@@ -1,4 +1,7 @@
-/** One host, whose process may die, freeze and come again: resource actors of two types, an interleaving actor and a controller, as a role puts them together. */
+/**
+ * A simulated host with resource actors of two types, an interleaving actor and a controller, assembled as in the host
+ * role. Its process can crash, freeze and restart.
+ */
 import type { DependencyContainer } from 'tsyringe';
 import { type HostWorkloads } from '../../../server/cluster/shard-host.js';
 import { hostSharing } from '../../../server/cluster/sharing.js';

@@ -1,4 +1,7 @@
-/** The one store of the hosts, as a server that they have connections to: calls take time each way, answers may be lost, and a call may arrive long after its caller gave up. */
+/**
+ * The hosts' shared store, modelled as a server with connections. Calls take time in each direction, responses can be
+ * lost, and a call can arrive long after its caller gave up.
+ */
 import { MemoryHostLeases } from '../../../runtime/shards/memory-host-leases.js';
 import type { HostLeases } from '../../../runtime/shards/host-leases.js';
 import { type MemoryBackup, MemoryStore } from '../../../runtime/snapshots/memory-store.js';

@@ -1,6 +1,7 @@
 /**
- * A bus between lives on which everything may go wrong that core NATS allows: messages lost, late, doubled, out of order between different senders, links cut in one
- * direction, a subscription that others don't see yet. An ask reaches everybody who serves its subject, also an owner that doesn't know yet that it is none any more.
+ * A bus between simulated processes with every fault that core NATS allows: messages that are lost, delayed, duplicated
+ * or reordered between senders, one-way partitions, and subscriptions that are not yet visible to others. An ask
+ * reaches every subscriber of its subject, including a former owner that has not noticed its loss of ownership.
  */
 import {
   type Ask,

@@ -1,4 +1,4 @@
-/** Chance from a seed: small, fast, the same on every machine (sfc32). */
+/** A seeded random number generator (sfc32): small, fast, and identical on every machine. */
 import type { Random } from '../../../runtime/process/random.js';
 
 export class SeededRandom implements Random {

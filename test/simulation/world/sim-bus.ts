@@ -1,4 +1,7 @@
-/** The bus between lives: asks arrive, later; events may be lost or late, but arrive in order per sender and receiver. Within one life it is the memory bus. */
+/**
+ * The bus between simulated processes. Asks arrive after a delay. Events can be lost or delayed, but stay in order per
+ * sender and receiver. Within one process it is the memory bus.
+ */
 import {
   type Ask,
   type AskHandler,

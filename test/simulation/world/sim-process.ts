@@ -1,4 +1,7 @@
-/** One process of the simulated world. Dead, it does nothing any more: its timers never fire, its promises never settle, what it asks of the world is never done. */
+/**
+ * A simulated process. Once it is dead, its timers never fire, its promises never settle, and its calls to the
+ * simulated world have no effect.
+ */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Turn } from '../../../runtime/process/turn.js';
 import type { World } from './world.js';

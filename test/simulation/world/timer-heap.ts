@@ -1,4 +1,4 @@
-/** Timers in the order in which they are due; among equals, in the order in which they were set. */
+/** A heap of timers, ordered by due time and then by creation. */
 export interface HeapTimer {
   readonly atMs: number;
   readonly order: number;

@@ -1,4 +1,4 @@
-/** What happened in a life: a hash of all of it, and the last lines for whoever reads a failure. */
+/** The trace of a simulation: a hash of all events, and the last lines for failure reports. */
 import { createHash } from 'node:crypto';
 
 const LINES_MAX = 10_000;

@@ -1,6 +1,6 @@
 /**
- * The simulated world: virtual time, and one thing after the other. Between two steps all promises that can settle do so; which life goes next, and everything else
- * that chance decides, comes from the seed. So a seed repeats a whole world exactly.
+ * The simulated world, which runs one step at a time in virtual time. Between two steps, all promises that can settle
+ * do so. The seed determines which process runs next and every other random choice, so it reproduces a run exactly.
  */
 import type { Timer } from '../../../runtime/process/clock.js';
 import { SimProcess } from './sim-process.js';
