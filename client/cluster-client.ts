@@ -117,7 +117,7 @@ export class ClusterClient {
       const request = (secure ? https : http).request(url, options, (response) => {
         void rejectErrorStatus(response).then(resolve, reject);
       });
-      request.on('timeout', () => request.destroy(new Error(`no answer in ${timeoutMs / 1000} s`)));
+      request.on('timeout', () => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)));
       request.on('error', (error: NodeJS.ErrnoException) => reject(new Error(connectionProblem(error, this.server))));
       request.end(body);
     });
@@ -134,7 +134,7 @@ function loadInto(config: KubeConfig, { kubeconfig, data }: ConnectOptions): Kub
   const files = chosen ? [chosen] : file.split(path.delimiter).filter(Boolean);
   if (!files.some((name) => existsSync(name))) {
     throw new Error(
-      `there is no ${file}: \`${startCommand()}\` starts a cluster and writes ./.troupe/admin.kubeconfig; --data DIR or KUBECONFIG name another`,
+      `kubeconfig ${file} not found: \`${startCommand()}\` starts a cluster and writes ./.troupe/admin.kubeconfig; use --data DIR or KUBECONFIG to select another`,
     );
   }
   if (files.length > 1) config.loadFromDefault();
@@ -165,7 +165,8 @@ export async function readServerError(response: IncomingMessage): Promise<Server
 }
 
 function connectionProblem(error: NodeJS.ErrnoException, server: string): string {
-  if (error.code === 'ECONNREFUSED') return `nothing answers at ${server}: is Troupe running? (\`${startCommand()}\`)`;
+  if (error.code === 'ECONNREFUSED')
+    return `failed to connect to ${server}: is Troupe running? (\`${startCommand()}\`)`;
   if (error.code === 'CERT_NOT_YET_VALID' || error.code === 'CERT_HAS_EXPIRED')
     return `cannot verify ${server}: ${error.message}. Check the clocks of this machine and of the cluster, then get a new kubeconfig`;
   if (error.code?.includes('CERT') || error.code?.startsWith('ERR_TLS'))

@@ -80,7 +80,7 @@ export class ResourceTypes {
 
   /** Parses arguments such as `pods a b`, `pods,nodes`, `pod/a deploy/b` and `all`. */
   targets(args: readonly string[]): Target[] {
-    if (args.length === 0) throw new Error('name a resource type, for example pods');
+    if (args.length === 0) throw new Error('specify a resource type, for example pods');
     if (args.some((arg) => arg.includes('/'))) return args.map((arg) => this.#slashed(arg));
     const [types = '', ...names] = args;
     return types

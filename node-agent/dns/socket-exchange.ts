@@ -24,7 +24,7 @@ type Accepts = (message: Buffer) => boolean;
 async function byUdp({ address, port }: UpstreamServer, query: Buffer, isAnswer: Accepts, signal: AbortSignal) {
   const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4');
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-  const giveUp = () => reject(new Error('no answer in time'));
+  const giveUp = () => reject(new Error('the DNS query timed out'));
   signal.addEventListener('abort', giveUp);
   socket.on('error', reject);
   socket.on('message', (message) => void (isAnswer(message) && resolve(message)));
@@ -43,7 +43,7 @@ async function byTcp({ address, port }: UpstreamServer, query: Buffer, isAnswer:
   try {
     socket.write(framed(query));
     for await (const message of messagesIn(socket)) if (isAnswer(message)) return message;
-    throw new Error('the connection ended without an answer');
+    throw new Error('the DNS server closed the connection without a response');
   } finally {
     socket.destroy();
   }

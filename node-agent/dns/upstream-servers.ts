@@ -25,7 +25,9 @@ export function serverOf(text: string): UpstreamServer {
   const address = isIP(text) ? text : (bracketed ?? plain);
   if (address !== undefined && isIP(address) && Number(port) <= 65_535 && Number(port) > 0)
     return { address, port: isIP(text) ? PORT : Number(port) };
-  throw new Error(`${JSON.stringify(text)} is no DNS server: write an IP address, with :PORT if it isn't 53`);
+  throw new Error(
+    `${JSON.stringify(text)} is not a valid DNS server: use an IP address, with :PORT if the port is not 53`,
+  );
 }
 
 export interface UpstreamChoice {

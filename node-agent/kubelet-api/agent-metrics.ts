@@ -26,17 +26,17 @@ export function agentMetrics(
     gauge('kubelet_node_name', 'The name of the node. Always 1.', [point(1, { node: nodeName })]),
     gauge(
       'kubelet_running_containers',
-      'Containers by their state.',
+      'Number of containers by state.',
       Array.from(states, ([state, count]) => point(count, { container_state: state })),
     ),
-    gauge('kubelet_running_pods', 'Pods of which a container runs.', [point(running)]),
+    gauge('kubelet_running_pods', 'Number of pods with a running container.', [point(running)]),
     ...volumeFamilies(volumes),
     {
-      ...gauge('process_cpu_seconds_total', 'CPU time that the process has used.', [point(cpuSeconds)]),
+      ...gauge('process_cpu_seconds_total', 'Cumulative CPU time of the process, in seconds.', [point(cpuSeconds)]),
       type: 'counter',
     },
-    gauge('process_resident_memory_bytes', 'Memory of the process.', [point(memoryBytes)]),
-    gauge('process_start_time_seconds', 'Start of the process, since 1970.', [point(startedAtMs / 1000)]),
+    gauge('process_resident_memory_bytes', 'Resident memory of the process, in bytes.', [point(memoryBytes)]),
+    gauge('process_start_time_seconds', 'Start time of the process, in Unix seconds.', [point(startedAtMs / 1000)]),
   ]);
 }
 
@@ -65,10 +65,10 @@ function volumeFamilies(volumes: readonly ClaimedVolume[]): Family[] {
       Array.from(claims, ([labels, disk]) => ({ labels, value: valueOf(disk) })),
     );
   return [
-    family('capacity_bytes', 'Size of the volume.', (disk) => disk.capacityBytes),
+    family('capacity_bytes', 'Capacity of the volume, in bytes.', (disk) => disk.capacityBytes),
     family('available_bytes', 'Free bytes of the volume.', (disk) => disk.availableBytes),
     family('used_bytes', 'Bytes in use on the volume.', (disk) => disk.capacityBytes - disk.availableBytes),
-    family('inodes', 'Inodes of the volume.', (disk) => disk.inodes),
+    family('inodes', 'Total inodes of the volume.', (disk) => disk.inodes),
     family('inodes_free', 'Free inodes of the volume.', (disk) => disk.inodesFree),
     family('inodes_used', 'Inodes in use on the volume.', (disk) => disk.inodes - disk.inodesFree),
   ];
@@ -83,5 +83,5 @@ export function probeMetrics(pods: readonly KnownPod[]): string {
       return point(count, { container, ...pod, probe_type: type, result: RESULTS[result] });
     }),
   );
-  return metricsText([{ name: 'prober_probe_total', help: 'Probes by their result.', type: 'counter', points }]);
+  return metricsText([{ name: 'prober_probe_total', help: 'Number of probes by result.', type: 'counter', points }]);
 }

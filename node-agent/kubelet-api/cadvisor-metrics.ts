@@ -98,7 +98,7 @@ function machineFamilies({ machine }: NodeSample): Family[] {
     points: [{ labels, value }],
   });
   return [
-    gauge('machine_cpu_cores', 'CPU cores of the machine.', machine.cpuCores),
-    gauge('machine_memory_bytes', 'Memory of the machine.', machine.memoryBytes),
+    gauge('machine_cpu_cores', 'Number of CPU cores of the machine.', machine.cpuCores),
+    gauge('machine_memory_bytes', 'Total memory of the machine, in bytes.', machine.memoryBytes),
   ];
 }

@@ -10,20 +10,24 @@ const ofThrottling = (name: string, help: string, key: keyof UsageDetails['throt
   });
 
 const cpu: readonly MeasuredFamily[] = [
-  counter('cpu_usage_seconds_total', 'CPU time used.', ({ usage }) => usage && [['cpu="total"', usage.cpuSeconds]]),
+  counter(
+    'cpu_usage_seconds_total',
+    'Cumulative CPU time, in seconds.',
+    ({ usage }) => usage && [['cpu="total"', usage.cpuSeconds]],
+  ),
   counter(
     'cpu_user_seconds_total',
-    'CPU time used outside of the kernel.',
+    'Cumulative CPU time in user mode, in seconds.',
     detailed((all) => all.cpuUserSeconds),
   ),
   counter(
     'cpu_system_seconds_total',
-    'CPU time used in the kernel.',
+    'Cumulative CPU time in kernel mode, in seconds.',
     detailed((all) => all.cpuSystemSeconds),
   ),
-  ofThrottling('periods', 'Periods in which it ran with a CPU limit.', 'periods'),
-  ofThrottling('throttled_periods', 'Periods in which it reached its CPU limit.', 'throttledPeriods'),
-  ofThrottling('throttled_seconds', 'Time that it waited because of its CPU limit.', 'throttledSeconds'),
+  ofThrottling('periods', 'Number of periods in which the CPU limit was enforced.', 'periods'),
+  ofThrottling('throttled_periods', 'Number of periods in which the container was throttled.', 'throttledPeriods'),
+  ofThrottling('throttled_seconds', 'Time for which the container was throttled, in seconds.', 'throttledSeconds'),
 ];
 
 const ofMemory = (name: string, help: string, key: keyof MemoryDetails, make = gauge): MeasuredFamily =>
@@ -39,18 +43,18 @@ const faultsOf: ReadDetails = ({ memory: { pageFaults, majorPageFaults } }) => [
 ];
 
 const memory: readonly MeasuredFamily[] = [
-  gauge('memory_usage_bytes', 'Memory in use, with cached files.', ({ usage }) => usage?.memoryBytes),
-  gauge('memory_working_set_bytes', 'Memory that must stay.', ({ usage }) => usage?.workingSetBytes),
-  gauge('memory_rss', 'Memory that belongs to no file.', ({ usage }) => usage?.rssBytes),
-  gauge('memory_swap', 'Swap in use.', ({ usage }) => usage?.swapBytes),
-  ofMemory('cache', 'Memory that caches files.', 'cacheBytes'),
-  ofMemory('mapped_file', 'Memory in which files are mapped.', 'mappedFileBytes'),
-  ofMemory('total_active_file_bytes', 'Cached files that are in use.', 'activeFileBytes'),
-  ofMemory('total_inactive_file_bytes', 'Cached files that are not in use.', 'inactiveFileBytes'),
-  ofMemory('max_usage_bytes', 'The most memory that was ever in use.', 'peakBytes'),
-  ofMemory('failcnt', 'How often the memory limit was reached.', 'limitHits', counter),
-  counter('memory_failures_total', 'Page faults.', detailed(faultsOf)),
-  counter('oom_events_total', 'Processes killed because no memory was left.', ({ usage, oomKills }) => {
+  gauge('memory_usage_bytes', 'Memory usage including the page cache, in bytes.', ({ usage }) => usage?.memoryBytes),
+  gauge('memory_working_set_bytes', 'Memory working set, in bytes.', ({ usage }) => usage?.workingSetBytes),
+  gauge('memory_rss', 'Anonymous memory (RSS), in bytes.', ({ usage }) => usage?.rssBytes),
+  gauge('memory_swap', 'Swap usage, in bytes.', ({ usage }) => usage?.swapBytes),
+  ofMemory('cache', 'Size of the page cache, in bytes.', 'cacheBytes'),
+  ofMemory('mapped_file', 'Size of memory-mapped files, in bytes.', 'mappedFileBytes'),
+  ofMemory('total_active_file_bytes', 'Active page cache, in bytes.', 'activeFileBytes'),
+  ofMemory('total_inactive_file_bytes', 'Inactive page cache, in bytes.', 'inactiveFileBytes'),
+  ofMemory('max_usage_bytes', 'Peak memory usage, in bytes.', 'peakBytes'),
+  ofMemory('failcnt', 'Number of times that the memory limit was reached.', 'limitHits', counter),
+  counter('memory_failures_total', 'Number of page faults.', detailed(faultsOf)),
+  counter('oom_events_total', 'Number of processes killed by the OOM killer.', ({ usage, oomKills }) => {
     return oomKills ?? usage?.details?.memory.oomKills;
   }),
 ];
@@ -74,28 +78,36 @@ const ofSpec = (name: string, help: string, valueOf: (resources: ContainerResour
 const seconds = (ms: number) => Math.floor(ms / 1000);
 
 const others: readonly MeasuredFamily[] = [
-  gauge('last_seen', 'When it was seen last.', ({ usage, timeMs }) => usage && seconds(timeMs)),
+  gauge(
+    'last_seen',
+    'When the container was last observed, in Unix seconds.',
+    ({ usage, timeMs }) => usage && seconds(timeMs),
+  ),
   gauge(
     'processes',
-    'Processes.',
+    'Number of processes in the container.',
     detailed((all) => all.processes || undefined),
   ),
   gauge(
     'threads',
-    'Threads.',
+    'Number of threads in the container.',
     detailed((all) => all.threads || undefined), // There is no count for the whole machine.
   ),
-  constant('start_time_seconds', 'When it was started, since 1970.', ({ startedAtMs }) => {
+  constant('start_time_seconds', 'Start time of the container, in Unix seconds.', ({ startedAtMs }) => {
     return startedAtMs === undefined ? undefined : seconds(startedAtMs);
   }),
-  ofSpec('cpu_shares', 'Its share of a busy CPU.', ({ cpuShares }) => cpuShares),
-  ofSpec('cpu_period', 'The microseconds over which its CPU limit counts.', ({ cpuPeriodMicros = 100_000 }) => {
+  ofSpec('cpu_shares', 'CPU shares (relative weight) of the container.', ({ cpuShares }) => cpuShares),
+  ofSpec('cpu_period', 'Enforcement period of the CPU limit, in microseconds.', ({ cpuPeriodMicros = 100_000 }) => {
     return cpuPeriodMicros;
   }),
-  ofSpec('cpu_quota', 'CPU time in microseconds that it may use in a period.', ({ cpuQuotaMicros }) => cpuQuotaMicros),
-  ofSpec('memory_limit_bytes', 'Memory limit; 0 for none.', ({ memoryBytes = 0 }) => memoryBytes),
-  ofSpec('memory_swap_limit_bytes', 'Limit of memory with swap; 0 for none.', ({ memoryBytes = 0 }) => memoryBytes),
-  ofSpec('memory_reservation_limit_bytes', 'Memory that is kept for it.', () => 0),
+  ofSpec('cpu_quota', 'CPU time allowed per period, in microseconds.', ({ cpuQuotaMicros }) => cpuQuotaMicros),
+  ofSpec('memory_limit_bytes', 'Memory limit, in bytes; 0 if unlimited.', ({ memoryBytes = 0 }) => memoryBytes),
+  ofSpec(
+    'memory_swap_limit_bytes',
+    'Limit of memory plus swap, in bytes; 0 if unlimited.',
+    ({ memoryBytes = 0 }) => memoryBytes,
+  ),
+  ofSpec('memory_reservation_limit_bytes', 'Memory reserved for the container, in bytes.', () => 0),
 ];
 
 export const computeFamilies: readonly MeasuredFamily[] = [...cpu, ...memory, ...pressure, ...others];

@@ -33,19 +33,19 @@ export function resourceMetrics(sample: NodeSample): string {
   });
   const failed = [{ labels: '', value: 0 }];
   return metricsText([
-    counter('container_cpu_usage_seconds_total', 'CPU time that the container has used', containers(cpu)),
-    gauge('container_memory_working_set_bytes', 'Working set of the container', containers(memory)),
-    gauge('container_swap_usage_bytes', 'Swap that the container uses', containers(swap)),
+    counter('container_cpu_usage_seconds_total', 'Cumulative CPU time of the container, in seconds', containers(cpu)),
+    gauge('container_memory_working_set_bytes', 'Memory working set of the container, in bytes', containers(memory)),
+    gauge('container_swap_usage_bytes', 'Swap usage of the container, in bytes', containers(swap)),
     {
-      ...gauge('container_start_time_seconds', 'Start of the container, since 1970', containers(started)),
+      ...gauge('container_start_time_seconds', 'Start time of the container, in Unix seconds', containers(started)),
       timeMs: undefined,
     },
-    counter('node_cpu_usage_seconds_total', 'CPU time that the node has used', node(cpu)),
-    gauge('node_memory_working_set_bytes', 'Working set of the node', node(memory)),
-    gauge('node_swap_usage_bytes', 'Swap that the node uses', node(swap)),
-    counter('pod_cpu_usage_seconds_total', 'CPU time that the pod has used', pods(cpu)),
-    gauge('pod_memory_working_set_bytes', 'Working set of the pod', pods(memory)),
-    gauge('pod_swap_usage_bytes', 'Swap that the pod uses', pods(swap)),
+    counter('node_cpu_usage_seconds_total', 'Cumulative CPU time of the node, in seconds', node(cpu)),
+    gauge('node_memory_working_set_bytes', 'Memory working set of the node, in bytes', node(memory)),
+    gauge('node_swap_usage_bytes', 'Swap usage of the node, in bytes', node(swap)),
+    counter('pod_cpu_usage_seconds_total', 'Cumulative CPU time of the pod, in seconds', pods(cpu)),
+    gauge('pod_memory_working_set_bytes', 'Memory working set of the pod, in bytes', pods(memory)),
+    gauge('pod_swap_usage_bytes', 'Swap usage of the pod, in bytes', pods(swap)),
     { ...gauge('resource_scrape_error', '1 if usage could not be read', failed), timeMs: undefined },
     { ...gauge('scrape_error', '1 if usage could not be read', failed), timeMs: undefined },
   ]);

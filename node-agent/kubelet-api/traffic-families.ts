@@ -14,12 +14,12 @@ const ofFileSystem = (name: string, help: string, valueOf: (disk: DiskUsage) => 
 
 const disks: readonly MeasuredFamily[] = [
   ofDisks('reads_bytes', 'Bytes read from a disk.', 'readBytes'),
-  ofDisks('reads', 'Reads from a disk.', 'reads'),
+  ofDisks('reads', 'Number of reads from a disk.', 'reads'),
   ofDisks('writes_bytes', 'Bytes written to a disk.', 'writtenBytes'),
-  ofDisks('writes', 'Writes to a disk.', 'writes'),
+  ofDisks('writes', 'Number of writes to a disk.', 'writes'),
   ofFileSystem('limit_bytes', 'Size of the file system.', (disk) => disk.capacityBytes),
   ofFileSystem('usage_bytes', 'Bytes in use on the file system.', (disk) => disk.capacityBytes - disk.availableBytes),
-  ofFileSystem('inodes_total', 'Inodes of the file system.', (disk) => disk.inodes),
+  ofFileSystem('inodes_total', 'Total inodes of the file system.', (disk) => disk.inodes),
   ofFileSystem('inodes_free', 'Free inodes of the file system.', (disk) => disk.inodesFree),
 ];
 

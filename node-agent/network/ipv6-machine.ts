@@ -19,7 +19,7 @@ export function hasIpv6(): boolean {
 
 /** Idempotent. Throws if the machine has no IPv6. */
 export async function prepareIpv6({ pods, services, gateway }: PodNetworkConfig): Promise<void> {
-  if (!hasIpv6()) throw new Error('this machine has no IPv6, and the Services of the cluster have');
+  if (!hasIpv6()) throw new Error('the cluster is dual-stack, but IPv6 is disabled on this machine');
   await passOn();
   // A local route delivers Service traffic that no rule matches to the machine itself, which rejects it. With a plain
   // route to `lo`, as for IPv4, local processes could not open connections to Services.

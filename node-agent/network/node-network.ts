@@ -201,10 +201,8 @@ export async function assertMachineFits(services: string): Promise<readonly Mach
   const routes = await machineRoutes();
   const other = networkInTheWay(parseIpRange(services)!, routes);
   if (other === undefined) return routes;
-  const fix = 'Give that network other addresses, or found a new cluster, whose --service-cidr is free here';
-  throw new NoNetworkError(
-    `Services have addresses in ${services}, and so has a network of this machine (${other}). ${fix}`,
-  );
+  const fix = 'Change the addresses of that network, or create a new cluster with another --service-cidr';
+  throw new NoNetworkError(`the Service CIDR ${services} overlaps a network of this machine (${other}). ${fix}`);
 }
 
 /**
@@ -215,7 +213,7 @@ function podRange({ clusterId, pods, services }: NodeNetworkOptions, routes: rea
   const taken = [parseIpRange(services)!, ...routes.map((route) => route.range)];
   const range = (pods && parseIpRange(pods)) ?? choosePodRange(clusterId, taken);
   if (range) return range;
-  throw new NoNetworkError(`all addresses of ${POD_POOLS.join(' and ')} are in use, so pods can have none`);
+  throw new NoNetworkError(`no pod CIDR is available: ${POD_POOLS.join(' and ')} are fully in use on this machine`);
 }
 
 /**

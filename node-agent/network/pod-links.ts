@@ -70,9 +70,7 @@ export class PodLinks implements PodInterfaces {
     const address = addresses.take();
     if (address !== undefined) return address;
     // The pod could run on Docker's bridge, but no other machine could reach it.
-    throw new Error(
-      `all addresses of the node's range ${ipRangeText(addresses.range)} have pods: one has to end first`,
-    );
+    throw new Error(`no IP address is available in the node's pod CIDR ${ipRangeText(addresses.range)}`);
   }
 
   pairOf(address: string): string | undefined {

@@ -41,12 +41,12 @@ export class SandboxProcesses {
   /** Throws a one-line error if the process is not visible. `isRunning` queries the engine. */
   async assertHere(pid: number, isRunning: () => Promise<boolean>): Promise<void> {
     if (await this.isHere(pid)) return;
-    if (!(await isRunning())) throw new Error('the sandbox has ended before it had its network');
+    if (!(await isRunning())) throw new Error('the sandbox exited before its network was set up');
     this.#place ??= 'elsewhere';
     throw new Error(
       this.areElsewhere
-        ? 'the processes of the Docker Engine are not on this machine, so pods get its own network'
-        : `the sandbox has not begun after ${START_MS / 1_000} s`,
+        ? "the Docker Engine's processes are not visible on this machine, so pods use the Docker network"
+        : `the sandbox did not start within ${START_MS / 1_000} s`,
     );
   }
 }

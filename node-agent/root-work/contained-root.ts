@@ -34,7 +34,7 @@ export class ContainedRoot {
     const whyNotOurselves = await tried(task);
     if (whyNotOurselves === undefined) return;
     const reason = await this.#send(task).catch(
-      (error: unknown) => `${whyNotOurselves}; and Docker can't do it as root: ${messageOf(error)}`,
+      (error: unknown) => `${whyNotOurselves}; the retry as root in a Docker container failed too: ${messageOf(error)}`,
     );
     if (reason !== undefined) throw new VolumeError(reason);
   };
@@ -86,14 +86,14 @@ export class ContainedRoot {
   #lost(process: Promise<RootProcess>, reason: string): void {
     if (this.#process !== process) return;
     this.#process = undefined;
-    for (const { reject } of this.#waiting.values()) reject(new Error(reason || 'its process has ended'));
+    for (const { reject } of this.#waiting.values()) reject(new Error(reason || 'the helper process exited'));
   }
 }
 
 /** Attempts the task as the current user. Returns the error message, or undefined on success. */
 async function tried(task: RootTask): Promise<string | undefined> {
   // Directories that a non-root user creates in a volume do not keep the volume's group.
-  if (task.kind === 'sub-path') return 'a subPath takes root';
+  if (task.kind === 'sub-path') return 'preparing a subPath requires root';
   return performRootTask(task).then(() => undefined, messageOf);
 }
 

@@ -101,7 +101,7 @@ async function extract(archive: Readable, directory: string): Promise<void> {
   });
   archive.pipe(tar.stdin);
   const [code] = (await once(tar, 'close')) as [number | null];
-  if (code !== 0) throw new VolumeError(`an image can't be unpacked: ${reason.trim()}`);
+  if (code !== 0) throw new VolumeError(`failed to unpack the image: ${reason.trim()}`);
 }
 
 /**

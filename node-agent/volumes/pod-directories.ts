@@ -16,7 +16,7 @@ export class PodDirectories {
   constructor(private readonly root: string) {}
 
   of(podUid: string): string {
-    if (!/^[\w-][\w.-]*$/.test(podUid)) throw new VolumeError(`"${podUid}" is no pod uid`);
+    if (!/^[\w-][\w.-]*$/.test(podUid)) throw new VolumeError(`"${podUid}" is not a valid pod UID`);
     return join(this.root, podUid);
   }
 
@@ -25,7 +25,7 @@ export class PodDirectories {
   }
 
   #file(podUid: string, name: string): string {
-    if (!/^[\w-][\w.-]*$/.test(name)) throw new VolumeError(`"${name}" is no file name`);
+    if (!/^[\w-][\w.-]*$/.test(name)) throw new VolumeError(`"${name}" is not a valid file name`);
     return join(this.of(podUid), 'files', name);
   }
 

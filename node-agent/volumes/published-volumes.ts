@@ -54,7 +54,7 @@ export class PublishedVolumes {
     try {
       await joinKubeletDirectory(root, dataFolder);
     } catch (error) {
-      return logger.warn({ error: (error as Error).message }, "cannot show pods' volumes to backup agents");
+      return logger.warn({ error: (error as Error).message }, 'failed to expose pod volumes to backup agents');
     }
     this.#isEnabled = true;
     // Velero checks at its start that every running pod has a directory.
@@ -72,7 +72,7 @@ export class PublishedVolumes {
         prepared.isPublished = true;
       } catch (error) {
         const details = { pod: prepared.pod.metadata.name, error: (error as Error).message };
-        this.options.logger.warn(details, "cannot show a pod's volumes to backup agents");
+        this.options.logger.warn(details, "failed to expose a pod's volumes to backup agents");
       }
       return prepared.isPublished;
     });

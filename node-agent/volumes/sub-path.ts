@@ -37,11 +37,11 @@ async function resolvedParts(base: string, subPath: string): Promise<string[]> {
       throw new VolumeError(`cannot resolve subPath "${subPath}": ${error.code}`);
     });
     if (real === undefined) continue;
-    if (!isInside(base, real)) throw new VolumeError(`subPath "${subPath}" leads out of its volume`);
+    if (!isInside(base, real)) throw new VolumeError(`subPath "${subPath}" resolves to a path outside its volume`);
     const relativePath = relative(base, real);
     return [...(relativePath ? relativePath.split('/') : []), ...parts.slice(existing)];
   }
-  throw new VolumeError(`the volume of subPath "${subPath}" is not there`);
+  throw new VolumeError(`the volume of subPath "${subPath}" does not exist`);
 }
 
 const below = (parent: FileHandle, name: string) => `/proc/self/fd/${parent.fd}/${name}`;
@@ -77,7 +77,7 @@ export async function openSubPath(volumePath: string, subPath: string): Promise<
       await current.close();
       current = next;
       // O_PATH opens a symlink itself, which the mount would then follow.
-      if ((await current.stat()).isSymbolicLink()) throw new Error('it became a link');
+      if ((await current.stat()).isSymbolicLink()) throw new Error('it was replaced by a symbolic link');
     } catch (error) {
       await current.close();
       throw new VolumeError(`cannot open subPath "${subPath}": ${(error as Error).message}`);

@@ -61,7 +61,8 @@ export class VolumeDirectories {
 
 function nameOf({ namespace, claim, volume }: VolumeDirectory): string {
   for (const name of [namespace, claim, volume]) {
-    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw new VolumeError(`${JSON.stringify(name)} is no name`);
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name))
+      throw new VolumeError(`${JSON.stringify(name)} is not a valid name for a volume directory`);
   }
   return `${`${namespace}_${claim}`.slice(0, OWNER_CHARACTERS_MAX)}_${volume}`;
 }

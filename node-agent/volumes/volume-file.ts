@@ -19,8 +19,8 @@ export async function readVolumeFile(directory: string, path: string, bytesMax: 
     const stat = await found.stat();
     const { size } = stat;
     if (!stat.isFile() || !isInside(base, await readlink(self)))
-      throw new VolumeError(`"${path}" is no file of the volume`);
-    if (size > bytesMax) throw new VolumeError(`"${path}" has more than ${bytesMax} bytes`);
+      throw new VolumeError(`"${path}" is not a regular file in the volume`);
+    if (size > bytesMax) throw new VolumeError(`"${path}" is larger than ${bytesMax} bytes`);
     const opened = await open(self, 'r');
     try {
       const { buffer, bytesRead } = await opened.read(Buffer.alloc(size), 0, size, 0);

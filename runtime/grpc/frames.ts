@@ -20,8 +20,10 @@ export class Frames {
     const messages: Buffer[] = [];
     while (this.#bytes.length >= HEAD_BYTES) {
       const length = this.#bytes.readUInt32BE(1);
-      if (this.#bytes[0] !== 0) throw new Error('a message is compressed, which nobody asked for');
-      if (length > messageBytesMax) throw new Error(`a message has ${length} bytes: ${messageBytesMax} are allowed`);
+      if (this.#bytes[0] !== 0)
+        throw new Error('received a compressed gRPC message, but compression was not negotiated');
+      if (length > messageBytesMax)
+        throw new Error(`a gRPC message of ${length} bytes exceeds the limit of ${messageBytesMax}`);
       if (this.#bytes.length < HEAD_BYTES + length) break;
       messages.push(this.#bytes.subarray(HEAD_BYTES, HEAD_BYTES + length));
       this.#bytes = this.#bytes.subarray(HEAD_BYTES + length);

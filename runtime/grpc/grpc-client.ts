@@ -40,7 +40,7 @@ export class GrpcClient {
       timer.cancel();
     }
     if (reply) return reply;
-    throw new GrpcError(grpcCode.internal, 'the answer has no message');
+    throw new GrpcError(grpcCode.internal, 'the gRPC response contains no message');
   }
 
   /** Makes a server-streaming call. Resolves when the server finishes it. Throws GrpcError. */

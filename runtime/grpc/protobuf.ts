@@ -24,12 +24,12 @@ export type Message<F extends Fields> = {
 
 const bytesOf = (raw: Raw): Buffer => {
   if (typeof raw !== 'bigint') return raw;
-  throw new WireError('a number stands where bytes should be');
+  throw new WireError('invalid protobuf field: expected bytes, got a number');
 };
 
 const numberOf = (raw: Raw): bigint => {
   if (typeof raw === 'bigint') return raw;
-  throw new WireError('bytes stand where a number should be');
+  throw new WireError('invalid protobuf field: expected a number, got bytes');
 };
 
 export const text: FieldType<string> = {

@@ -76,7 +76,7 @@ export class ChaosServer {
 
   async #answer(methods: Methods, { method, message }: Ask): Promise<unknown> {
     const handle = Object.hasOwn(methods, method) ? methods[method] : undefined;
-    if (!handle) throw new BadRequestError(`${this.identity.role}s know no fault ${method}`);
+    if (!handle) throw new BadRequestError(`the ${this.identity.role} does not support the fault ${method}`);
     if (method !== 'describe') this.ports.logger.warn({ method, message }, 'injecting a fault');
     return handle(message);
   }
@@ -102,7 +102,7 @@ export class ChaosServer {
 
   #calm(): ChaosResult {
     const struck = this.#faults.calm().reduce((sum, fault) => sum + fault.struck, 0);
-    return this.#done(`calm; ${struck} messages had been struck`);
+    return this.#done(`stopped all faults, which had affected ${struck} messages`);
   }
 
   #kill(): ChaosResult {
@@ -148,6 +148,6 @@ function stringIn(message: unknown, field: string): string {
 function numberIn(message: unknown, field: string, most: number): number {
   const value = (message as Record<string, unknown> | undefined)?.[field];
   if (typeof value !== 'number' || !(value >= 0 && value <= most))
-    throw new BadRequestError(`${field} is a number from 0 to ${most}`);
+    throw new BadRequestError(`${field} must be a number from 0 to ${most}`);
   return value;
 }

@@ -394,7 +394,9 @@ withDocker(
     const first = runtimeWithOneAddress('addresses');
     t.teardown(() => first.removeAll());
     const isRefused = (by: DockerRuntime) =>
-      t.throwsAsync(by.createSandbox(aSandbox(newPod())), { message: /all addresses of .* 10\.9\.0\.0\/30 have pods/ });
+      t.throwsAsync(by.createSandbox(aSandbox(newPod())), {
+        message: /no IP address is available in .* 10\.9\.0\.0\/30/,
+      });
     const ended = await first.createSandbox(aSandbox(newPod()));
     await isRefused(first);
     await first.stopSandbox(ended.id);

@@ -43,16 +43,19 @@ check('explain-placement tells of a pod that runs and of one that waits', async 
   await k.ok('wait --for=condition=Ready pod/web --timeout=30s');
   const { nodeName } = (await k.get('pod web')).spec;
   const web = await explain(troupe.kubeconfig, 'web', '-n', namespace);
-  t.regex(web, new RegExp(`^Stands: +runs on ${nodeName}$`, 'm'));
-  t.regex(web, new RegExp(`this one was awarded ${nodeName}\\.$`, 'm'));
-  t.regex(web, new RegExp(`^ +${nodeName} \\(runs there\\) +\\d`, 'm'));
+  t.regex(web, new RegExp(`^Status: +scheduled on ${nodeName}$`, 'm'));
+  t.regex(web, new RegExp(`this pod was assigned to ${nodeName}\\.$`, 'm'));
+  t.regex(web, new RegExp(`^ +${nodeName} \\(current\\) +\\d`, 'm'));
   const lost = await explain(troupe.kubeconfig, 'pod/lost', '-n', namespace);
-  t.regex(lost, /^Auction now: 4 nodes in \d pools?, none would take it\.$/m);
+  t.regex(lost, /^Auction now: 4 nodes in \d pools?, none would accept it\.$/m);
   t.regex(lost, /^ +4 +node-\d, node-\d, node-\d, … +labels that match disk=ssd$/m);
   const { now } = JSON.parse(await explain(troupe.kubeconfig, 'lost', '-n', namespace, '-o', 'json'));
   t.is(now.nodes, 4);
   const failed = await t.throwsAsync(explain(troupe.kubeconfig, 'nobody', '-n', namespace));
-  t.regex(failed.message, new RegExp(`troupe: there is no pod nobody in namespace ${namespace}: -n names another one`));
+  t.regex(
+    failed.message,
+    new RegExp(`troupe: pod nobody not found in namespace ${namespace}; use -n to select another`),
+  );
 });
 
 check('explain-placement tells which nodes a DaemonSet leaves out, and why', async (t, { k, namespace, troupe }) => {
@@ -70,11 +73,11 @@ check('explain-placement tells which nodes a DaemonSet leaves out, and why', asy
     ({ items: pods }) => pods.some(isTold),
   );
   const said = await explain(troupe.kubeconfig, 'ds/logs', '-n', namespace);
-  t.regex(said, /runs on 0 of the 1 nodes that it is for; the cluster has 4$/m);
+  t.regex(said, /running on 0 of 1 eligible nodes; the cluster has 4$/m);
   t.regex(said, /^ +logs-\w{5} +node-3 +0\/4 nodes are available: /m);
   t.regex(said, /^ +3 +node-\d, node-\d, node-\d +labels that match kubernetes.io\/hostname=node-3$/m);
   const pod = await explain(troupe.kubeconfig, items[0].metadata.name, '-n', namespace);
-  t.regex(pod, /^ +1 +node-3 +\S+ more cpu\nThe pod is for one node alone: /m);
+  t.regex(pod, /^ +1 +node-3 +\S+ more cpu\nThe pod is pinned to one node: /m);
 });
 
 check(
@@ -82,7 +85,7 @@ check(
   async (t, { k, namespace, troupe }) => {
     await k.apply(aPod('foreign', { pod: { schedulerName: 'mine' } }));
     const said = await explain(troupe.kubeconfig, 'foreign', '-n', namespace);
-    t.regex(said, /waits: no profile serves schedulerName "mine" here, .* Profiles: default-scheduler/);
+    t.regex(said, /pending: no profile serves schedulerName "mine" in this cluster, .* Profiles: default-scheduler/);
     t.false(isTold(await k.get('pod foreign')));
   },
 );

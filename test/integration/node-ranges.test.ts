@@ -34,7 +34,7 @@ withKernel(
       addresses: ['10.208.3.1', '10.208.3.255', 'fd01:2:3::ad0:301', 'fd01:2:3::ad0:3ff'],
       passing: [both.range, both.range6],
       said: [
-        'Pods have no network of the cluster: Services have addresses in 10.96.0.0/12, and so has a network of this machine (10.100.0.0/16 at near). Give that network other addresses, or found a new cluster, whose --service-cidr is free here.',
+        'The pod network is unavailable: the Service CIDR 10.96.0.0/12 overlaps a network of this machine (10.100.0.0/16 at near). Change the addresses of that network, or create a new cluster with another --service-cidr.',
       ],
     });
     t.deepEqual(withoutIpv6, { addresses: ['10.208.3.1', '10.208.3.255'], passing: [both.range], said: [] });

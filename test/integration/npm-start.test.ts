@@ -111,9 +111,12 @@ test.serial('the small client does nothing where npm took a flag that says where
     ['-n', ' shop'],
     ['--namespace', '=shop'],
   ])
-    t.regex(npmRun(`run k delete job kept ${flag}${value}`, env).stderr, new RegExp(`npm took ${flag} for itself`));
-  t.regex(npmRun('run k apply --dry-run -- -f deploy/examples/hello.yaml', env).stderr, /npm took --dry-run for/);
-  t.regex(npmRun('run k get pods -A', env).stderr, /npm took -A for itself/);
+    t.regex(
+      npmRun(`run k delete job kept ${flag}${value}`, env).stderr,
+      new RegExp(`npm consumed ${flag}, so nothing was done`),
+    );
+  t.regex(npmRun('run k apply --dry-run -- -f deploy/examples/hello.yaml', env).stderr, /npm consumed --dry-run, so/);
+  t.regex(npmRun('run k get pods -A', env).stderr, /npm consumed -A, so nothing was done/);
   writeFileSync(settings, 'yes=false\nforce=true\n');
   const listed = npmRun('run k get jobs,deployments', env);
   t.regex(listed.stdout, /kept/, "npm's configuration is no lost flag");

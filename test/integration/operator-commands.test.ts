@@ -68,7 +68,7 @@ real('actors lists each host with what it owns, and shows one actor wherever it 
   );
   t.regex(
     (await runTroupe(['actors']).catch((error: Error) => error.message)) as string,
-    /--bus is missing: write --bus nats/,
+    /--bus is required, for example --bus nats/,
   );
 });
 
@@ -93,7 +93,7 @@ real('an actor and a shard that are killed come back, with a restart and a newer
   t.is(await epochOf(), before + 1);
   t.regex(
     await troupe(cluster, 'chaos', 'kill', 'host', 'host-9'),
-    /no host is called host-9: there are host-1, host-2/,
+    /no host matches host-9: choose from host-1, host-2/,
   );
 });
 

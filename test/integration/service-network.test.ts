@@ -155,7 +155,7 @@ check(
 
 check('a hostIP that is no address is named, and gets into no rule', async (t, { k }) => {
   await k.apply(withPort('odd', { hostPort: 19_999, hostIP: '127.0.0.1 accept' }));
-  t.truthy(await eventsSay(k, 'odd', 'the hostIP "127.0.0.1 accept" is no IP address'));
+  t.truthy(await eventsSay(k, 'odd', 'the hostIP "127.0.0.1 accept" is not a valid IP address'));
 });
 
 check('a new cluster takes IPVS where the kernel has it, and else nftables', async (t, { troupe }) => {

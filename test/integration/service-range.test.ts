@@ -72,7 +72,7 @@ onIsolatedMachine(
     const switchedOn = await machine.start({ data, flags: ['--network', 'on'] });
     t.regex(
       switchedOn.output,
-      /Service routing is disabled: .*\(10\.96\.0\.0\/24 at outside\)\. Give that network other addresses/,
+      /Service routing is disabled: .*\(10\.96\.0\.0\/24 at outside\)\. Change the addresses of that network/,
     );
     t.is(await machine.ip('route show dev lo'), '');
     t.notRegex(await machine.ip('address show dev lo'), /10\.96\./);

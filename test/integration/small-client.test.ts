@@ -32,7 +32,10 @@ test.serial('a Deployment is applied, rolled out, shown, scaled and described', 
   await k('rollout status deploy/hello');
   t.is((await k('get pods -l app=hello -o name')).stdout.trim().split('\n').length, 5);
   t.regex((await k('logs deploy/hello --since 10m')).stderr, /^Found 5 pods, using pod\/hello-\S+\n$/);
-  t.regex((await k('logs deploy/hello --since soon')).stderr, /error: --since is a duration such as .* not "soon"\n$/);
+  t.regex(
+    (await k('logs deploy/hello --since soon')).stderr,
+    /error: --since must be a duration such as .* not "soon"\n$/,
+  );
   const described = (await k('describe deployment hello')).stdout;
   t.regex(described, /\nReplicas: +5 desired \| 5 updated \| 5 total \| 5 available \| 0 unavailable\n/);
   t.regex((await k('describe rs -l app=hello')).stdout, /\nPods Status: +5 Running \/ 0 Waiting \//);
@@ -82,7 +85,7 @@ test.serial('a Job is waited for until it is complete, and then until it is gone
   await k('delete job checks');
   t.is((await gone).code, 0);
   t.regex((await k('wait job/checks --for=condition=Complete')).stderr, /NotFound.*"checks" not found/);
-  t.regex((await k('wait job/checks --for=ready')).stderr, /^error: --for is delete or condition=/);
+  t.regex((await k('wait job/checks --for=ready')).stderr, /^error: --for must be delete or condition=/);
   t.regex((await k('wait nodes --all --for=condition=Ready')).stdout, /^node\/node-1 condition met\nnode\/node-2 /);
 });
 

@@ -8,7 +8,7 @@ export function actorLines(report: OwnedActorReport): string[] {
     ['Kind', kinds[kind]],
     ['Host', host],
     ['Shard', `${shard} (epoch ${epoch}, store generation ${storeGeneration})`],
-    ['Living', livingText(report)],
+    ['Running', livingText(report)],
     [kind === 'controller' ? 'Queue' : 'Mailbox', `${waiting} ${kind === 'controller' ? 'keys' : 'messages'}`],
     ['Restarts', String(restarts)],
     ['Last error', lastError ?? '<none>'],
@@ -25,7 +25,7 @@ const kinds = {
 
 function livingText({ kind, isLiving }: OwnedActorReport): string {
   if (isLiving) return 'yes';
-  return kind === 'resource' ? 'no: its next message wakes it' : 'no';
+  return kind === 'resource' ? 'no (its next message starts it)' : 'no';
 }
 
 function stateText(state: NonNullable<OwnedActorReport['state']>): string {

@@ -56,10 +56,10 @@ function hostRow(report: HostReport): string[] {
 
 function leaseText({ mayAct, isLeaving }: HostReport): string {
   if (isLeaving) return 'leaving';
-  return mayAct ? 'held' : 'out of touch with the store';
+  return mayAct ? 'held' : 'lost contact with the store';
 }
 
-const silentRow = (host: string): string[] => [host, 'held, no answer', ...Array.from({ length: 8 }, () => '?')];
+const silentRow = (host: string): string[] => [host, 'held, not responding', ...Array.from({ length: 8 }, () => '?')];
 
 const typeHead = ['TYPE', 'SHARDS', 'OWNERS', 'EPOCHS', 'ACTORS', 'WAITING', 'RESTARTS'];
 
@@ -98,7 +98,7 @@ function activeActorLines(shards: readonly OwnedShard[]): string[] {
   return [
     '',
     ...columnsOf([['ACTOR', 'HOST', 'EPOCH', 'WAITING', 'RESTARTS', 'LAST ERROR'], ...rows]),
-    ...(more > 0 ? [`… and ${more} more: -o json`] : []),
+    ...(more > 0 ? [`… and ${more} more; use -o json to see all`] : []),
   ];
 }
 

@@ -39,7 +39,7 @@ export class Operator {
     const { bus: url, cluster, name = defaultName } = options;
     if (!url)
       throw new Error(
-        `--bus is missing: write --bus nats://HOST:4222. (A cluster in one process, as ${commandLine('up')} makes it, is one host that owns every shard and has no NATS to ask it over.)`,
+        `--bus is required, for example --bus nats://HOST:4222. (By default, ${commandLine('up')} runs the cluster in one process without NATS, so this command cannot reach it.)`,
       );
     const ports = { clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn() };
     const identity = { role: 'operator', name } as const;

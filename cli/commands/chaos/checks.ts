@@ -23,7 +23,7 @@ export function ownerCheck({ shards, withoutOwner }: Ownership): Check {
 }
 
 export function claimCheck(record: ShardChecker): Check {
-  return check('claims', record.violations, 'told by the hosts themselves');
+  return check('claims', record.violations, 'as reported by the hosts');
 }
 
 /** Checks the leases of hosts that no fault targeted. Tolerates one loss per ten minutes, and always at least one. */
@@ -49,11 +49,11 @@ export function checkObject(
   found: string | undefined,
 ): string[] {
   if (found === confirmed || (indeterminate && found === indeterminate.value)) return [];
-  return [`${name} should be ${confirmed ?? 'gone'} and is ${found ?? 'gone'}`];
+  return [`${name} should be ${confirmed ?? 'absent'} but is ${found ?? 'absent'}`];
 }
 
 export function answerCheck({ unexpected }: ChaosLoad): Check {
-  return check('answers', unexpected, 'none but 429, 5xx and lost connections');
+  return check('answers', unexpected, 'no errors other than 429, 5xx and lost connections');
 }
 
 export function watchCheck(watch: WatchChecker, load: ChaosLoad): Check {

@@ -131,7 +131,7 @@ export class ClusterFaults {
       ? pick(
           live.map((one) => one.address),
           select,
-          'living actor',
+          'running actor',
           this.random,
         )
       : select;
@@ -179,7 +179,7 @@ export class ClusterFaults {
         throw new ChaosError(
           `${nameOf(subject, message)} does not accept fault injection: it was started without --allow-chaos, or has exited`,
         );
-      if (error instanceof AskTimeoutError) throw new ChaosError(`${nameOf(subject, message)} does not answer`);
+      if (error instanceof AskTimeoutError) throw new ChaosError(`${nameOf(subject, message)} is not responding`);
       throw error;
     }
   }

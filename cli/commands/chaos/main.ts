@@ -13,7 +13,7 @@ export function act(action: Action, options: OperatorOptions): Promise<void> {
     return isEnding
       ? [
           ...lines,
-          `It ends by itself after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` ends it now.`,
+          `The fault expires after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` stops it now.`,
         ]
       : [...lines];
   });
@@ -34,7 +34,7 @@ export function status(options: OperatorOptions): Promise<void> {
     const rows = sorted.map(({ role, name, pid, faults: on }) => {
       const texts = on.map(({ struck, leftMs, ...fault }) => {
         const left = durationText(Math.ceil(leftMs / 1_000) * 1_000);
-        return `${actionText({ kind: 'bus', fault })} (${left} left, ${struck} messages struck)`;
+        return `${actionText({ kind: 'bus', fault })} (${left} left, ${struck} messages affected)`;
       });
       return [role, name, String(pid), texts.join('; ') || '<none>'];
     });

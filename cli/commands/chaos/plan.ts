@@ -45,10 +45,10 @@ export function parsePlan(text: Uint8Array | string): Plan {
   const load = mapping(plan['load'] ?? {}, 'load', ['writesPerSecond']);
   const steps = list(plan['steps'], 'steps').map((step, i) => parseStep(step, `steps[${i}]`));
   const rates = list(plan['rates'], 'rates').map((rate, i) => parseRate(rate, `rates[${i}]`));
-  if (steps.length + rates.length === 0) throw new ChaosError('the plan does nothing: write steps, rates or both');
+  if (steps.length + rates.length === 0) throw new ChaosError('the plan is empty: add steps, rates or both');
   const stepsMs = steps.reduce((sum, { afterMs }) => sum + afterMs, 0);
   if (plan['for'] === undefined && rates.length > 0)
-    throw new ChaosError('for is missing: rates need an end, e.g. for: 2m');
+    throw new ChaosError('a plan with rates needs a duration, e.g. for: 2m');
   const forMs = plan['for'] === undefined ? stepsMs : duration(plan['for'], 'for', limits.forMsMax);
   if (stepsMs > forMs) throw new ChaosError(`the steps take longer (${stepsMs / 1_000} s) than the plan`);
   return {
@@ -106,7 +106,7 @@ function duration(value: unknown, where: string, mostMs: number): number {
 
 function number(value: unknown, where: string, most: number): number {
   if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
-    throw new ChaosError(`${where} is a number, which is written without quotes: ${value}`);
+    throw new ChaosError(`${where} must be a number without quotes: ${value}`);
   if (typeof value !== 'number' || !(value >= 0 && value <= most))
     throw new ChaosError(`${where} must be a number from 0 to ${most}`);
   return value;
@@ -114,9 +114,9 @@ function number(value: unknown, where: string, most: number): number {
 
 function mapping(value: unknown, where: string, fields: readonly string[]): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new ChaosError(`${where} must have fields: ${fields.join(', ')}`);
+    throw new ChaosError(`${where} must be a mapping with the fields ${fields.join(', ')}`);
   const unknown = Object.keys(value).find((field) => !fields.includes(field));
-  if (unknown) throw new ChaosError(`${where} has no field ${unknown}: it has ${fields.join(', ')}`);
+  if (unknown) throw new ChaosError(`${where} has an unknown field ${unknown}; valid fields are ${fields.join(', ')}`);
   return value as Record<string, unknown>;
 }
 

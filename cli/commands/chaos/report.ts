@@ -62,18 +62,18 @@ export function reportLines(report: RunReport): string[] {
 function faultRow(fault: FaultRecord): string[] {
   const { atMs, action, struck, why, recoveryMs } = fault;
   const recovered = recoveryMs === undefined ? (isUnrecovered(fault) ? 'NOT' : '-') : seconds(recoveryMs);
-  return [seconds(atMs), action, struck ?? `left out: ${why}`, recovered];
+  return [seconds(atMs), action, struck ?? `skipped: ${why}`, recovered];
 }
 
 function trafficLine({ acknowledged, unknown, refused, longestPauseMs, slowestWriteMs }: LoadStats): string {
-  return `Writes: ${acknowledged} acknowledged, ${unknown} with unknown outcome, ${refused} refused for a while; the slowest took ${seconds(slowestWriteMs)}, the longest pause of all ${seconds(longestPauseMs)}`;
+  return `Writes: ${acknowledged} acknowledged, ${unknown} with unknown outcome, ${refused} temporarily rejected; the slowest took ${seconds(slowestWriteMs)}, and the longest gap between writes was ${seconds(longestPauseMs)}`;
 }
 
 function slowestLine(faults: readonly FaultRecord[]): string {
   const slowest = slowestOf(faults);
   return slowest
-    ? `Slowest recovery: ${seconds(slowest.recoveryMs!)}, of ${slowest.action} (${slowest.struck}) at ${seconds(slowest.atMs)}`
-    : 'Slowest recovery: none was seen';
+    ? `Slowest recovery: ${seconds(slowest.recoveryMs!)}, from ${slowest.action} (${slowest.struck}) at ${seconds(slowest.atMs)}`
+    : 'Slowest recovery: no recovery was observed';
 }
 
 const isUnrecovered = ({ struck, recoveryMs }: FaultRecord): boolean =>

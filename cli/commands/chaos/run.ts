@@ -101,7 +101,7 @@ class ChaosRun {
     const schedule = buildSchedule(this.plan, this.#random);
     const whole = durationText(Math.round(this.plan.forMs / 1_000) * 1_000);
     this.progress.say(
-      `Chaos in cluster ${this.operator.cluster}, seed ${this.seed}: ${schedule.length} faults in ${whole}, ${processes.length} hosts and gateways take them. Ctrl-C ends all.`,
+      `Chaos in cluster ${this.operator.cluster}, seed ${this.seed}: ${schedule.length} faults in ${whole}, ${processes.length} hosts and gateways accept faults. Press Ctrl-C to stop.`,
     );
     await this.#load?.prepare();
     await this.#watch?.start(); // Before the first write, so that the watch must see every write.
@@ -144,7 +144,7 @@ class ChaosRun {
       this.#log(isBus ? `${text}, in ${outcome.lines.length} processes` : `${text}: ${outcome.lines.join('; ')}`);
     } catch (error) {
       this.#done.push({ atMs, action: text, why: (error as Error).message });
-      this.#log(`left out: ${text}: ${(error as Error).message}`);
+      this.#log(`skipped: ${text}: ${(error as Error).message}`);
     }
   }
 
@@ -178,10 +178,12 @@ class ChaosRun {
 
   /** Clears the bus faults, waits for pauses to expire, and gives the cluster up to `calmMs` to recover. */
   async #recover(): Promise<void> {
-    this.progress.say('All faults end.');
+    this.progress.say('Stopping all faults.');
     await this.#faults
       .calm()
-      .catch((error: Error) => this.progress.say(`some faults end by themselves only: ${error.message}`));
+      .catch((error: Error) =>
+        this.progress.say(`failed to stop some faults, which will expire on their own: ${error.message}`),
+      );
     const nowMs = performance.now();
     this.#recovering = this.#recovering.map((one) => ({ ...one, fromMs: Math.min(one.fromMs, nowMs) }));
     const asleepMs = this.#pausedUntilMs - this.#sinceStart();
@@ -254,7 +256,9 @@ function handleInterrupt(progress: Progress): Interrupt {
   const controller = new AbortController();
   const onSignal = () => {
     if (controller.signal.aborted) process.exit(130);
-    progress.say('\nEnding all faults, then the report. (Once more to end at once; faults then end by themselves.)');
+    progress.say(
+      '\nInterrupted: stopping the faults, then printing the report. (Interrupt again to exit immediately; the faults then expire on their own.)',
+    );
     controller.abort();
   };
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, onSignal);
@@ -282,6 +286,6 @@ function contents(file: string): Uint8Array {
   try {
     return readFileSync(file);
   } catch (error) {
-    throw new ChaosError(`--plan ${file} can't be read: ${(error as Error).message}`);
+    throw new ChaosError(`failed to read --plan ${file}: ${(error as Error).message}`);
   }
 }

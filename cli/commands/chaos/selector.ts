@@ -8,8 +8,8 @@ export function pick(candidates: readonly string[], select: string, what: string
   const matching = candidates.filter((name) => matches(select, name)).sort();
   const chosen = matching[Math.floor(random.next() * matching.length)];
   if (chosen !== undefined) return chosen;
-  const availableText = candidates.length === 0 ? 'there is none' : `there are ${shown(candidates)}`;
-  throw new ChaosError(`no ${what} is called ${select}: ${availableText}`);
+  const availableText = candidates.length === 0 ? 'there are none' : `choose from ${shown(candidates)}`;
+  throw new ChaosError(`no ${what} matches ${select}: ${availableText}`);
 }
 
 function matches(select: string, name: string): boolean {

@@ -46,7 +46,7 @@ export class ShardChecker {
     const before = this.#claims.get(claim);
     this.#claims.set(claim, host);
     if (before !== undefined && before !== host && this.violations.length < violationsMax)
-      this.violations.push(`${claim} was ${before}'s and ${host}'s (${incarnation})`);
+      this.violations.push(`${claim} was held by both ${before} and ${host} (${incarnation})`);
   }
 
   #lease({ host, pid, leasesLost }: HostReport): void {

@@ -57,11 +57,11 @@ export class WatchChecker {
 
   /** Records one watch event and checks its order. */
   observe({ type, object }: WatchEvent<Watched>): void {
-    if (type === 'ERROR') return this.#addViolation(`the watch was told ${object.code}: ${object.message}`);
+    if (type === 'ERROR') return this.#addViolation(`the watch received error ${object.code}: ${object.message}`);
     const { name, resourceVersion } = object.metadata;
     if (type === 'BOOKMARK') {
       if (isNewer(this.#last, resourceVersion))
-        this.#addViolation(`a bookmark stepped back from ${this.#last} to ${resourceVersion}`);
+        this.#addViolation(`a bookmark went backwards from ${this.#last} to ${resourceVersion}`);
     } else if (!isNewer(resourceVersion, this.#last))
       this.#addViolation(`${name} at ${resourceVersion} came after ${this.#last}`);
     else if (type === 'DELETED') this.#deletes.add(name);

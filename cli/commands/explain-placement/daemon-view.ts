@@ -11,9 +11,9 @@ export function daemonLines(shown: DaemonPlacement): string[] {
   const name = daemonSet.split('/').at(-1);
   return [
     `DaemonSet:    ${daemonSet}`,
-    `Stands:       runs on ${served} of the ${wanted} nodes that it is for; the cluster has ${nodes}`,
+    `Status:       running on ${served} of ${wanted} eligible nodes; the cluster has ${nodes}`,
     ...(lacking.length > 0
-      ? ['', `No pod yet: ${someOf(lacking)}. If that lasts, \`describe daemonset ${name}\` tells why.`]
+      ? ['', `Nodes without a pod yet: ${someOf(lacking)}. If this persists, \`describe daemonset ${name}\` shows why.`]
       : []),
     ...(waiting.length > 0
       ? [
@@ -25,9 +25,9 @@ export function daemonLines(shown: DaemonPlacement): string[] {
           ),
         ]
       : []),
-    ...(staying.length > 0 ? ['', `A pod stays, but no new one would begin: ${someOf(staying)}.`] : []),
+    ...(staying.length > 0 ? ['', `Nodes that keep their pod, but would not get a new one: ${someOf(staying)}.`] : []),
     ...(skipped.length > 0
-      ? ['', 'Left out:', ...table(['NODES', 'FOR EXAMPLE', 'NEEDED'], remedyRows(skipped.map(shortened)))]
+      ? ['', 'Skipped nodes:', ...table(['NODES', 'FOR EXAMPLE', 'NEEDED'], remedyRows(skipped.map(shortened)))]
       : []),
   ];
 }

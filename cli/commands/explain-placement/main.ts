@@ -70,7 +70,7 @@ async function read(client: ClusterClient, name: string, namespace: string): Pro
     if (!(error instanceof ServerError)) throw error;
     const { code, message, reason } = error.status;
     if (code === 404 && reason === 'NotFound' && message?.includes(name))
-      throw new Error(`there is no pod ${name} in namespace ${namespace}: -n names another one`);
+      throw new Error(`pod ${name} not found in namespace ${namespace}; use -n to select another namespace`);
     if (code === 404)
       throw new Error(
         'the server does not explain placements: check that it is Troupe, and not older than this command',

@@ -28,11 +28,11 @@ function headLines(shown: Shown): string[] {
   const { pod, asks, schedulerName, priority, nominatedNode } = shown;
   const facts: [string, string][] = [
     ['Pod', pod],
-    ['Asks for', requestsText(asks)],
+    ['Requests', requestsText(asks)],
     ['Profile', schedulerName],
     ['Priority', String(priority)],
-    ...(nominatedNode ? [['Kept for it', nominatedNode] as [string, string]] : []),
-    ['Stands', statusText(shown)],
+    ...(nominatedNode ? [['Nominated', nominatedNode] as [string, string]] : []),
+    ['Status', statusText(shown)],
   ];
   return facts.map(([name, text]) => `${`${name}:`.padEnd(14)}${text}`);
 }
@@ -40,35 +40,35 @@ function headLines(shown: Shown): string[] {
 function statusText({ standing, node, message, schedulerName, profiles, held }: Shown): string {
   switch (standing) {
     case 'bound':
-      return `runs on ${node}`;
+      return `scheduled on ${node}`;
     case 'waiting':
       if (!message && held?.node)
-        return `has won ${held.node}, and waits for its volumes or devices: the events of its claims say why`;
-      return `waits${message ? `: ${message}` : ', and has not been auctioned yet'}`;
+        return `assigned to ${held.node}, but waiting for its volumes or devices: see the events of its claims`;
+      return `pending${message ? `: ${message}` : ': no scheduling attempt yet'}`;
     case 'gated':
-      return 'is not auctioned before its spec.schedulingGates are gone';
+      return 'gated: not scheduled until its spec.schedulingGates are removed';
     case 'ended':
-      return `has ended, or is being deleted${node ? ` (on ${node})` : ''}`;
+      return `terminated or being deleted${node ? ` (on ${node})` : ''}`;
     case 'foreign':
-      return `${node ? `runs on ${node}` : 'waits'}: no profile serves schedulerName ${JSON.stringify(schedulerName)} here, so another scheduler is to bind it. Profiles: ${profiles.join(', ')} (--scheduler-config adds some)`;
+      return `${node ? `scheduled on ${node}` : 'pending'}: no profile serves schedulerName ${JSON.stringify(schedulerName)} in this cluster, so another scheduler must bind the pod. Profiles: ${profiles.join(', ')} (add more with --scheduler-config)`;
   }
 }
 
 function lastAuctionLines({ at, pods, pools, asked, awarded, node }: PastAuction): string[] {
-  const alike = pods === 1 ? 'of this pod alone' : `of ${pods} equal pods, ${awarded} of which got places`;
-  const outcome = node ? `this one was awarded ${node}` : 'nobody took this one';
+  const alike = pods === 1 ? 'for this pod only' : `for ${pods} identical pods, ${awarded} of which were placed`;
+  const outcome = node ? `this pod was assigned to ${node}` : 'no node accepted this pod';
   return [
-    `Auction at ${at}, ${alike}: ${asked.length} of ${counted(pools, 'pool')} asked, ${outcome}.`,
+    `Auction at ${at}, ${alike}: ${asked.length} of ${counted(pools, 'pool')} queried, ${outcome}.`,
     ...poolLines(asked, 'PLACES', 'BEST (NODE ALONE)'),
   ];
 }
 
 function dryRunLines(shown: Shown, now: HypotheticalAuction): string[] {
   const { nodes, silentNodes, fitting, pools } = now;
-  const silent = silentNodes > 0 ? `, and nobody speaks for ${counted(silentNodes, 'other')} now` : '';
-  const without = shown.standing === 'bound' ? ', had it no place yet' : '';
+  const silent = silentNodes > 0 ? `, and ${counted(silentNodes, 'other')} cannot be queried now` : '';
+  const without = shown.standing === 'bound' ? ', as if the pod were not scheduled' : '';
   return [
-    `Auction now${without}: ${counted(nodes, 'node')} in ${counted(pools.length, 'pool')}, ${fitting || 'none'} would take it${silent}.`,
+    `Auction now${without}: ${counted(nodes, 'node')} in ${counted(pools.length, 'pool')}, ${fitting || 'none'} would accept it${silent}.`,
     ...(pools.length > 1 || silentNodes > 0 ? [...poolLines(pools, 'FIT'), ''] : []),
     ...scoreLines(shown, now),
     ...declineLines(now),
@@ -85,13 +85,14 @@ function poolLines(pools: readonly PoolResponse[], offers: string, best = 'BEST'
   const more = pools.length - rows.length;
   return indented([
     ...columnsOf([['POOL', 'NODES', offers, best, 'DECLINED'], ...rows]),
-    ...(more > 0 ? [`… and ${counted(more, 'more pool')}: -o json`] : []),
+    ...(more > 0 ? [`… and ${counted(more, 'more pool')}; use -o json to see all`] : []),
   ]);
 }
 
 function poolRow({ pool, nodes, said, offers, best, reasons = {} }: PoolResponse): string[] {
   const declined = Object.entries(reasons).map(([reason, count]) => `${count} ${reason}`);
-  const text = said === 'silent' ? 'no answer: its bidder has no owner now, or is being started' : declined.join(', ');
+  const text =
+    said === 'silent' ? 'no response: the bidder of this pool is starting or has no host' : declined.join(', ');
   return [pool, String(nodes), said === 'silent' ? '?' : String(offers), points(best), text];
 }
 
@@ -108,16 +109,16 @@ function scoreLines({ node, weights = {} }: Shown, { best, runsOn }: Hypothetica
   const same = plugins.filter((plugin) => !differs(plugin));
   const named = (plugin: string) => `${plugin}×${weights[plugin] ?? 1}`;
   const row = (each: ScoredNode) => [
-    `${each.node}${each.node === node ? ' (runs there)' : ''}`,
+    `${each.node}${each.node === node ? ' (current)' : ''}`,
     points(each.total),
     ...columns.map((plugin) => points(each.parts[plugin] ?? 0)),
   ];
   const rest = same.map((plugin) => `${named(plugin)} ${points(shown[0]!.parts[plugin] ?? 0)}`).join(', ');
   return [
-    'Scores, the best first; chance decides among equals:',
+    'Scores, highest first; ties are broken at random:',
     ...indented([
       ...columnsOf([['NODE', 'TOTAL', ...columns.map(named)], ...shown.map(row)]),
-      ...(rest ? [`the same for all: ${rest}`] : []),
+      ...(rest ? [`equal on all nodes: ${rest}`] : []),
     ]),
   ];
 }
@@ -128,14 +129,16 @@ function declineLines({ reasons, obstacles: all, fitting, nodes, silentNodes }: 
   const other = all.flatMap(({ hurdles }) => hurdles).find(isPinnedToOtherNode);
   const obstacles = all.filter(({ hurdles }) => !hurdles.some(isPinnedToOtherNode));
   const change =
-    fitting > 0 ? 'What these nodes would need to take it too:' : 'What would have to change; any line is enough:';
+    fitting > 0
+      ? 'What these nodes would need to accept the pod too:'
+      : 'What would have to change (any one row is enough):';
   return [
     'Declined:',
     ...indented(columnsOf([['NODES', 'REASON', 'FOR EXAMPLE'], ...rows])),
     ...(obstacles.length > 0
       ? [change, ...indented(columnsOf([['NODES', 'FOR EXAMPLE', 'NEEDED'], ...remedyRows(obstacles)]))]
       : []),
-    ...(other ? [`The pod is for one node alone: ${other.what}.`] : []),
+    ...(other ? [`The pod is pinned to one node: ${other.what}.`] : []),
   ];
 }
 

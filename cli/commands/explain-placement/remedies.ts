@@ -14,7 +14,7 @@ export function namesText({ nodes, names }: { readonly nodes: number; readonly n
 function remedyText({ hurdles, lacking = {}, nodes }: Obstacle): string {
   const lacks = hurdles.filter(({ kind }) => kind === 'resource');
   const room = lacks.map(({ what }) => `${amountText(what, lacking[what] ?? 0)} more ${what}`);
-  const nearest = room.length > 0 && nodes > 1 ? ' (the first named; others more)' : '';
+  const nearest = room.length > 0 && nodes > 1 ? ' (on the first node; the others may need more)' : '';
   const others = hurdles.filter(({ kind }) => kind !== 'resource').map(wordsOf);
   return [...others, ...(room.length > 0 ? [`${room.join(', ')}${nearest}`] : [])].join(' + ');
 }
@@ -32,15 +32,18 @@ function wordsOf({ kind, what }: Hurdle): string {
     case 'resource':
       return `more ${what}`;
     case 'rule':
-      return rules.find(([pattern]) => pattern.test(what))?.[1] ?? `another answer than: ${what}`;
+      return rules.find(([pattern]) => pattern.test(what))?.[1] ?? `a fix for: ${what}`;
   }
 }
 
 /** Remedies by Kubernetes' failure reason. The first match applies. */
 const rules: readonly (readonly [RegExp, string])[] = [
   [/missing required label/, "the label that the pod's topologySpreadConstraints name as topologyKey"],
-  [/topology spread/, 'more such pods in other domains first (topologySpreadConstraints), or a larger maxSkew'],
-  [/existing pods anti-affinity/, 'no pod in its domain whose anti-affinity means this one'],
-  [/anti-affinity/, "no pod in its domain that the pod's anti-affinity means"],
-  [/pod affinity/, "a pod in its domain that the pod's affinity asks for"],
+  [
+    /topology spread/,
+    'more matching pods in other topology domains first (topologySpreadConstraints), or a larger maxSkew',
+  ],
+  [/existing pods anti-affinity/, 'no pod in its topology domain whose anti-affinity matches this pod'],
+  [/anti-affinity/, "no pod in its topology domain that matches the pod's anti-affinity"],
+  [/pod affinity/, "a pod in its topology domain that matches the pod's affinity"],
 ];

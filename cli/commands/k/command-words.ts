@@ -25,5 +25,5 @@ function withSeparator(args: readonly string[]): readonly string[] {
 /** Returns an error message if the command is unknown, and undefined otherwise. */
 export function checkCommand([command = '-']: readonly string[], known: readonly string[]): string | undefined {
   if (command.startsWith('-') || known.includes(command)) return undefined;
-  return `error: the small client has no command ${JSON.stringify(command)}, only ${known.join(', ')}. kubectl has them all: https://kubernetes.io/docs/tasks/tools/`;
+  return `error: the built-in client has no command ${JSON.stringify(command)}, only ${known.join(', ')}. kubectl has them all: https://kubernetes.io/docs/tasks/tools/`;
 }

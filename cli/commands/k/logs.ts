@@ -17,7 +17,7 @@ export interface LogsOptions {
 }
 
 export async function logs(session: Session, arg: string | undefined, options: LogsOptions): Promise<number> {
-  if (!arg === !options.selector) throw new Error('error: name one pod, or select pods with -l');
+  if (!arg === !options.selector) throw new Error('error: specify one pod, or select pods with -l');
   const onChoice = (choice: string) => void process.stderr.write(choice);
   const pods = arg ? [await choosePod(session, arg, onChoice)] : await podsOf(session, options.selector!);
   if (options.follow) await Promise.all(pods.map((pod) => print(session, pod, options)));
@@ -43,6 +43,6 @@ async function print(session: Session, pod: ApiObject, options: LogsOptions): Pr
 function wholeSeconds(text: string): string {
   const nanos = /^\d+$/.test(text) ? BigInt(text) * second : parseDuration(text)?.nanos;
   if (nanos === undefined || nanos < 0n)
-    throw new Error(`error: --since is a duration such as 30s or 5m, not "${text}"`);
+    throw new Error(`error: --since must be a duration such as 30s or 5m, not "${text}"`);
   return String((nanos + second - 1n) / second);
 }

@@ -19,7 +19,7 @@ export function readManifests(files: readonly string[]): ApiObject[] {
 function pathsOf(file: string): string[] {
   if (/^https?:\/\//.test(file))
     throw new Error(
-      `error: the small client reads no URLs: curl -fsSL ${shellWord(file)} | ${commandText('k', 'apply -f -')}`,
+      `error: the built-in client cannot read URLs; use: curl -fsSL ${shellWord(file)} | ${commandText('k', 'apply -f -')}`,
     );
   const found = [path.resolve(process.env['INIT_CWD'] ?? '.', file), path.resolve(file)].find((candidate) =>
     existsSync(candidate),

@@ -18,7 +18,7 @@ export function checkNpmFlags(command: Command | undefined, environment: NodeJS.
   const lost = flags.filter((flag) => !ignoredFlags.includes(flag) && isConsumed(flag));
   if (consumedNamespaceFlag(environment)) lost.unshift('-n');
   if (lost.length === 0) return undefined;
-  return `npm took ${lost.join(' ')} for itself, so nothing was done: put -- first, as in ${commandStart('k')} ${command.name()} …`;
+  return `npm consumed ${lost.join(' ')}, so nothing was done: put -- first, as in ${commandStart('k')} ${command.name()} …`;
 }
 
 /**

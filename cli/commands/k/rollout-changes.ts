@@ -16,7 +16,7 @@ interface Named {
 async function* namedBy({ client, types, at }: Session, args: readonly string[]): AsyncIterable<Named> {
   for (const { type, names } of types.targets(args)) {
     if (!hasRollouts(type.kind) || names.length === 0)
-      throw new Error('error: name a deployment, daemonset or statefulset, for example deployment/web');
+      throw new Error('error: specify a deployment, daemonset or statefulset, for example deployment/web');
     for (const name of names) {
       const path = at(type, name);
       yield { shown: shownName(type, name), path, object: await client.get<ApiObject>(path) };

@@ -12,7 +12,7 @@ export async function rolloutStatus(
   const [target] = session.types.targets(args);
   const { type, names } = target!;
   if (!hasRollouts(type.kind) || names.length !== 1)
-    throw new Error('error: name one deployment, daemonset or statefulset, for example deployment/web');
+    throw new Error('error: specify one deployment, daemonset or statefulset, for example deployment/web');
   const { client } = session;
   const query = { fieldSelector: `metadata.name=${names[0]}` };
   const object = await client.get<ApiObject>(session.at(type, names[0]));

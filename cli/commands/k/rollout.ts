@@ -17,5 +17,5 @@ export async function rollout(
   if (command === 'history') return history(session, args);
   if (command === 'restart') return restart(session, args);
   if (command === 'undo') return undo(session, args, toRevision);
-  throw new Error(`error: rollout ${command} is not there; status, history, undo and restart are`);
+  throw new Error(`error: rollout ${command} is not supported; use status, history, undo or restart`);
 }

@@ -60,7 +60,7 @@ async function found(session: Session, where: string, isReached: Goal): Promise<
 function goalOf(text: string): Goal {
   if (text === 'delete') return (object) => object === undefined;
   const [, type, status = 'true'] = /^condition=([^=]+)(?:=([^=]+))?$/.exec(text) ?? [];
-  if (type === undefined) throw new Error(`error: --for is delete or condition=TYPE[=STATUS], not "${text}"`);
+  if (type === undefined) throw new Error(`error: --for must be delete or condition=TYPE[=STATUS], not "${text}"`);
   return (object) => object !== undefined && hasCondition(object, type.toLowerCase(), status.toLowerCase());
 }
 
@@ -74,6 +74,6 @@ function hasCondition({ metadata, status }: ApiObject, type: string, wanted: str
 
 function timeoutMs(text: string): number {
   const duration = parseDuration(text);
-  if (!duration) throw new Error(`error: --timeout is a duration such as 30s or 5m, not "${text}"`);
+  if (!duration) throw new Error(`error: --timeout must be a duration such as 30s or 5m, not "${text}"`);
   return Number(duration.nanos / 1_000_000n);
 }

@@ -33,9 +33,9 @@ export class NftHostPorts implements HostPorts {
     for (const port of ports) {
       const name = `${port.hostPort}/${port.protocol}`;
       if (hostIpOf(port) === undefined)
-        throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is no IP address`);
+        throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is not a valid IP address`);
       if ((await listeningPorts(addressesOf(port, machineAddresses()))).has(name))
-        throw new Error(`hostPort ${name}: address already in use by a program of the machine`);
+        throw new Error(`hostPort ${name}: address already in use by another process on this node`);
     }
   }
 
@@ -74,13 +74,18 @@ export class NftHostPorts implements HostPorts {
     if (open.length === 0) return;
     await allowLocalhostAccess(open);
     await deleteStaleFlows(open.flatMap(udpFrontends)).catch((error: Error) =>
-      this.logger.warn({ error: error.message }, 'clients of UDP may go on asking a pod that had the hostPort before'),
+      this.logger.warn(
+        { error: error.message },
+        'failed to delete conntrack entries; UDP clients of a hostPort may still be sent to its previous pod',
+      ),
     );
   }
 
   #loadAgain(): void {
     this.#isLoaded = false;
-    this.apply().catch((error: Error) => this.logger.warn({ error: error.message }, 'hostPorts may lead nowhere'));
+    this.apply().catch((error: Error) =>
+      this.logger.warn({ error: error.message }, 'failed to apply hostPort rules; host ports may be unreachable'),
+    );
   }
 }
 

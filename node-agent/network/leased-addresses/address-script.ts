@@ -11,7 +11,6 @@ const CLOCK_CALLS: Readonly<Record<string, number>> = { x64: 228, arm64: 113 };
 /** Returns the arguments for perl. Throws on an unsupported architecture. */
 export function addressScript(): readonly string[] {
   const call = CLOCK_CALLS[process.arch];
-  if (call === undefined)
-    throw new Error(`addresses can't be moved on ${process.arch}, whose kernel's clock is not known`);
+  if (call === undefined) throw new Error(`virtual IPs are not supported on the ${process.arch} architecture`);
   return ['-e', sources['lease-addresses.pl'], String(call)];
 }

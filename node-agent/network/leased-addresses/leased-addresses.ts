@@ -18,7 +18,7 @@ interface Lease {
   readonly toldMs: number;
 }
 
-const GONE = 'perl has ended, which holds addresses';
+const GONE = 'the Perl helper process that manages virtual IPs has exited';
 /** EADDRNOTAVAIL: the address is not assigned. */
 const NOT_FOUND = '99';
 /**
@@ -64,9 +64,10 @@ export class LeasedAddresses {
     const shouldAnnounce = !lease || lease.timesTold < ANNOUNCEMENTS || nowMs - lease.toldMs >= REANNOUNCE_MS;
     const answer = await this.#ask(shouldAnnounce ? 'tell' : 'hold', shared, kernelMs + endMs - nowMs);
     if (answer === 'late') return false;
-    if (answer.startsWith('untold')) logger.warn({ address, answer }, 'the network was not told where it is');
-    else if (answer !== '0') throw new Error(`the kernel refuses ${address}: ${answer}`);
-    if (!lease) logger.info({ address }, 'this machine has the address now');
+    if (answer.startsWith('untold'))
+      logger.warn({ address, answer }, 'failed to announce the virtual IP with gratuitous ARP');
+    else if (answer !== '0') throw new Error(`failed to add the virtual IP ${address}: ${answer}`);
+    if (!lease) logger.info({ address }, 'acquired the virtual IP');
     const announcement = shouldAnnounce ? { timesTold: (lease?.timesTold ?? 0) + 1, toldMs: nowMs } : lease;
     this.#leases.set(address, { ...announcement, endMs });
     return true;
@@ -76,7 +77,8 @@ export class LeasedAddresses {
   async giveBack(shared: VirtualIp): Promise<void> {
     this.#leases.delete(shared.address);
     const answer = await this.#ask('drop', shared, 0);
-    if (answer !== '0' && answer !== NOT_FOUND) throw new Error(`the kernel keeps ${shared.address}: ${answer}`);
+    if (answer !== '0' && answer !== NOT_FOUND)
+      throw new Error(`failed to remove the virtual IP ${shared.address}: ${answer}`);
   }
 
   /** Addresses that are still held expire on their own. */

@@ -43,7 +43,7 @@ export class ApiTunnel {
   async join(id: string, stream: BusStream): Promise<void> {
     const pod = this.#waiting.get(id);
     this.#waiting.delete(id);
-    if (!pod) throw new Error('nobody waits for this connection');
+    if (!pod) throw new Error('no pod is waiting for this API tunnel connection');
     await forward(pod, stream);
     stream.close();
   }

@@ -84,7 +84,7 @@ export class ClusterNetwork {
     private readonly wireguard: Wireguard | undefined,
   ) {
     this.links = new DeferredLinks(options.clock, () =>
-      options.say('The control plane gives this node no addresses for pods, so they get those of Docker.'),
+      options.say('The control plane has not assigned a pod CIDR to this node, so its pods use the Docker network.'),
     );
   }
 
@@ -201,8 +201,8 @@ export class ClusterNetwork {
     if (!this.#isStopped) this.#again = this.options.clock.after(RETRY_MS, () => this.#look());
     if (error.message === this.#failure) return;
     this.#failure = error.message;
-    if (error instanceof NoNetworkError) this.options.say(`Pods have no network of the cluster: ${error.message}.`);
-    else this.options.logger.warn({ error: error.message }, "the network of pods can't be kept");
+    if (error instanceof NoNetworkError) this.options.say(`The pod network is unavailable: ${error.message}.`);
+    else this.options.logger.warn({ error: error.message }, 'failed to configure the pod network');
   }
 }
 

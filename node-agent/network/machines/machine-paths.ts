@@ -133,7 +133,10 @@ export class MachinePaths {
   }
 
   readonly #warn = (error: Error): void =>
-    this.options.logger.warn({ error: error.message }, 'pods of other machines may be out of reach');
+    this.options.logger.warn(
+      { error: error.message },
+      'failed to update routes; pods on other nodes may be unreachable',
+    );
 
   async #put(): Promise<void> {
     const { range } = this.options;
@@ -178,7 +181,10 @@ export class MachinePaths {
     for (const { peer, choice } of changed) {
       const { way, isLost } = choice.ways;
       const pods = ipRangeText(peer.range);
-      this.options.logger.info({ pods, machine: peer.machine, way, isLost }, 'another way to pods');
+      this.options.logger.info(
+        { pods, machine: peer.machine, way, isLost },
+        'changed the route to the pods of another node',
+      );
     }
     const isOpen = this.#peers.some(({ choice }) => choice.isOpen);
     this.#work(changed.length > 0 || !isOpen);

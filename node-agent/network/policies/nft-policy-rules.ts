@@ -45,7 +45,7 @@ export class NftPolicyRules implements PolicyRules {
       const isLong = commands.reduce((sum, { length }) => sum + length, 0) > LINE_CHARS_MAX;
       await (isLong ? runExecutable('nft', ['-f', '-'], commands.join('\n')) : this.#session.run(commands));
     } catch (error) {
-      this.logger.warn({ error: (error as Error).message }, 'the rules of network policies are loaded anew');
+      this.logger.warn({ error: (error as Error).message }, 'reloading all network policy rules');
       await this.load(items, held);
     }
   }

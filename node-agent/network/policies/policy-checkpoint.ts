@@ -44,7 +44,10 @@ export class PolicyCheckpointFile {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT') return 'missing';
-      logger.warn({ file, error: message }, 'cannot read the saved network policies: pods wait for the control plane');
+      logger.warn(
+        { file, error: message },
+        'failed to read the saved network policies; new pods wait until the control plane sends them',
+      );
       return 'damaged';
     }
   }

@@ -103,7 +103,7 @@ export class PolicyFollower {
       const timer = this.parts.clock.after(GUARD_MS, () => {
         this.#waiting.delete(check);
         const reason = this.#state === 'failed' ? this.#failure : NOT_RECEIVED;
-        reject(new Error(`its network policies are not in force: ${reason}`));
+        reject(new Error(`the pod's network policies are not enforced yet: ${reason}`));
       });
       this.#waiting.add(check);
     });
@@ -148,7 +148,7 @@ export class PolicyFollower {
     } catch (error) {
       this.#state = 'failed';
       this.#failure = (error as Error).message;
-      logger.warn({ error: this.#failure }, 'network policies are not in force');
+      logger.warn({ error: this.#failure }, 'failed to apply network policies');
     }
     this.#arriving = NO_KEYS;
     for (const check of this.#waiting) check();

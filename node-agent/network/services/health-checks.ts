@@ -63,7 +63,10 @@ export class HealthChecks {
     return this.parts.place.addresses.map((host) => {
       const server = createServer((_, response) => this.#answer(key, response));
       server.on('error', ({ message }) =>
-        this.parts.logger.warn({ service: key, port, error: message }, 'a health check of a Service is not answered'),
+        this.parts.logger.warn(
+          { service: key, port, error: message },
+          'failed to serve the health check node port of a Service',
+        ),
       );
       return server.listen({ host, port }).unref();
     });

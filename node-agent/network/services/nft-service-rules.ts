@@ -63,7 +63,7 @@ export class NftServiceRules implements ServiceRules {
       const isLong = commands.reduce((sum, { length }) => sum + length, 0) > LINE_CHARS_MAX;
       await (isLong ? runExecutable('nft', ['-f', '-'], commands.join('\n')) : this.#session.run(commands));
     } catch (error) {
-      this.logger.warn({ error: (error as Error).message }, 'the rules of Services are loaded anew');
+      this.logger.warn({ error: (error as Error).message }, 'reloading all Service rules');
       await this.#reload();
     }
   }

@@ -45,7 +45,7 @@ export class NftSession {
     const process = (this.#process ??= this.#start());
     this.#output = '';
     const answered = new Promise<void>((resolve, reject) => (this.#waiting = { resolve, reject }));
-    const timer = this.clock.after(ANSWER_MS, () => this.#fail('nft does not answer'));
+    const timer = this.clock.after(ANSWER_MS, () => this.#fail('timed out waiting for nft'));
     const lines = `${commands.join('; ')}\n${this.#question}\n`;
     this.#told += lines.length;
     process.stdin?.write(lines);
@@ -76,7 +76,7 @@ export class NftSession {
       stdio: ['pipe', 'pipe', 'ignore'],
     });
     const ended = () => {
-      if (this.#process === started) this.#fail('nft has ended');
+      if (this.#process === started) this.#fail('the nft process exited');
     };
     started.on('error', ended).on('exit', ended);
     started.stdin.on('error', () => {}); // The exit handler reports the failure.
@@ -89,7 +89,8 @@ export class NftSession {
     this.#output += text;
     const isLost = this.#output.includes(`${this.#question}\n`); // nft echoes only the commands that fail.
     const isDone = /\bset asked \{[^}]*\}\s*\}\s*$/.test(this.#output);
-    if (isLost && /\^\s*$/.test(this.#output)) this.#settle(new Error(`the table is gone: ${this.#words}`));
+    if (isLost && /\^\s*$/.test(this.#output))
+      this.#settle(new Error(`the nftables table no longer exists: ${this.#words}`));
     else if (isDone) this.#settle(/\bError: /.test(this.#output) ? new Error(this.#words) : undefined);
   }
 

@@ -102,7 +102,7 @@ export class ServiceFollower {
   } {
     const problem = this.#isLoaded
       ? undefined
-      : (this.#problem ?? 'the control plane has not yet said which Services there are');
+      : (this.#problem ?? 'the node has not received the Services from the control plane yet');
     return { claims: this.#claims, problem, changedMs: this.#changedMs };
   }
 
@@ -143,7 +143,7 @@ export class ServiceFollower {
     } catch (error) {
       this.#isLoaded = false;
       this.#problem = (error as Error).message;
-      logger.warn({ error: (error as Error).message }, 'Services do not lead where they should');
+      logger.warn({ error: (error as Error).message }, 'failed to apply Service rules');
     }
     this.parts.checks.isHealthy = this.#isLoaded;
     this.#checkLater();

@@ -80,7 +80,10 @@ export class StaleFlows {
 
   async #end(frontends: readonly Frontend[], left: readonly string[]): Promise<void> {
     await deleteStaleFlows(frontends, left).catch((error: Error) =>
-      this.logger.warn({ error: error.message }, 'clients of pods that have gone may wait for minutes'),
+      this.logger.warn(
+        { error: error.message },
+        'failed to delete conntrack entries; clients of removed endpoints may hang for minutes',
+      ),
     );
   }
 }

@@ -30,9 +30,9 @@ const RULES = { 83: `iif lo fwmark ${MARK} lookup main`, 84: `fwmark ${MARK} loo
  */
 export async function openIpvs(table: string, refusing: ServiceRules): Promise<ServiceRules> {
   if (!findExecutable('ipvsadm')) throw new Error('ipvsadm missing (Debian: ipvsadm)');
-  if (!(await hasIpvs())) throw new Error('this kernel has no IPVS: --service-driver nftables does without');
+  if (!(await hasIpvs())) throw new Error('this kernel has no IPVS support: use --service-driver nftables');
   if ((await tablesWithIpvs()).some((other) => other !== table))
-    throw new Error('another cluster of this machine has its IPVS: --service-driver nftables does without');
+    throw new Error('another cluster on this machine is using IPVS: use --service-driver nftables');
   for (const file of SETTINGS) await writeFile(file, '1');
   await runExecutable('ip', ['route', 'replace', 'local', 'default', 'dev', 'lo', 'table', ROUTES]);
   const existing = await runExecutable('ip', ['rule', 'list']);

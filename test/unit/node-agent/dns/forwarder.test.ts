@@ -126,7 +126,7 @@ test('servers are written as addresses, with a port if it is another', (t) => {
   t.deepEqual(serverOf('fd00::2'), { address: 'fd00::2', port: 53 });
   t.deepEqual(serverOf('[fd00::2]:5353'), { address: 'fd00::2', port: 5_353 });
   for (const bad of ['', 'dns.example.com', '10.0.0.1:0', '10.0.0.1:99999', '[fd00::2', '10.0.0.300'])
-    t.throws(() => serverOf(bad), { message: /is no DNS server: write an IP address/ }, bad);
+    t.throws(() => serverOf(bad), { message: /is not a valid DNS server: use an IP address/ }, bad);
 });
 
 test('a list names servers, and those of single domains', (t) => {
@@ -136,5 +136,5 @@ test('a list names servers, and those of single domains', (t) => {
     { address: '10.1.0.53', port: 53 },
     { address: 'fd00::2', port: 54 },
   ]);
-  t.throws(() => upstreamChoice('10.0.0.2,'), { message: /"" is no DNS server/ });
+  t.throws(() => upstreamChoice('10.0.0.2,'), { message: /"" is not a valid DNS server/ });
 });

@@ -93,9 +93,9 @@ test('a file of a volume is read, and nothing that a link in it leads to outside
   const read = (name: string, bytesMax = 100) => disk.readVolume(pod, 'v', name, bytesMax);
   t.deepEqual([await read('env'), await read('inside')], ["A='1'", "A='1'"]);
   for (const name of ['outside', '.', '../../../../../../../../etc/passwd'])
-    await t.throwsAsync(read(name), { instanceOf: VolumeError, message: /is no file of the volume$/ }, name);
+    await t.throwsAsync(read(name), { instanceOf: VolumeError, message: /is not a regular file in the volume$/ }, name);
   await t.throwsAsync(read('none'), { instanceOf: VolumeError, message: 'cannot read "none": ENOENT' });
-  await t.throwsAsync(read('env', 2), { instanceOf: VolumeError, message: /more than 2 bytes$/ });
+  await t.throwsAsync(read('env', 2), { instanceOf: VolumeError, message: /larger than 2 bytes$/ });
 });
 
 asRoot(
@@ -266,7 +266,7 @@ asRoot(
     await symlink('made', join(path, 'inside'));
     await t.throwsAsync(disk.subPath(pod, 'v', 'escape/passwd'), {
       instanceOf: VolumeError,
-      message: /^subPath "[^"]+" leads out of its volume$/,
+      message: /^subPath "[^"]+" resolves to a path outside its volume$/,
     });
     await t.throwsAsync(disk.subPath(pod, 'v', '../files'), {
       instanceOf: VolumeError,

@@ -48,6 +48,8 @@ test('folders say whose they are, however long the names, and no name leads else
   t.is(owners[0], 'shop/data-db-0');
   t.regex(owners[1]!, /^shop\/x{80,}$/);
   for (const claim of ['..', '../../other', 'a/b', '']) {
-    await t.throwsAsync(async () => folders.remove({ ...folder, claim }), { message: /is no name$/ });
+    await t.throwsAsync(async () => folders.remove({ ...folder, claim }), {
+      message: /is not a valid name for a volume directory$/,
+    });
   }
 });

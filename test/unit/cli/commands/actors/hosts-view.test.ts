@@ -47,7 +47,7 @@ test('types tell who has how many of their shards, and how many nobody has', (t)
 
 test('a host that lives and does not answer is told, and what it may have is unknown', (t) => {
   const text = hostLines({ reports: [aHost('h1', [aShard(0)])], silent: ['h2'] }).join('\n');
-  t.regex(text, /^h2 +held, no answer +\?/m);
+  t.regex(text, /^h2 +held, not responding +\?/m);
   t.regex(text, /^pods +1\/4 \(3 unknown\)/m);
 });
 
@@ -81,7 +81,7 @@ test('one actor is told with its state, and one that keeps none without', (t) =>
   const state = { revision: 7, resourceVersion: '1000000000007', bytes: 900 };
   const pod = actorLines({ ...actor, kind: 'resource', isLiving: false, state }).join('\n');
   t.regex(pod, /^Shard: +pods#3 \(epoch 2, store generation 1\)$/m);
-  t.regex(pod, /^Living: +no: its next message wakes it$/m);
+  t.regex(pod, /^Running: +no \(its next message starts it\)$/m);
   t.regex(pod, /^State: +revision 7 \(resourceVersion 1000000000007\), 900 bytes$/m);
   const controller = actorLines({ ...actor, kind: 'controller', isLiving: true, waiting: 4 }).join('\n');
   t.regex(controller, /^Queue: +4 keys$/m);

@@ -54,7 +54,7 @@ test('a shard may move at a newer epoch, and never at the same one', (t) => {
   t.deepEqual(record.violations, []);
   record.observe([aHost('h1', { 0: 2 })]);
   t.is(record.violations.length, 1);
-  t.regex(record.violations[0]!, /^pods#0@0\.2 was h2's and h1's/);
+  t.regex(record.violations[0]!, /^pods#0@0\.2 was held by both h2 and h1/);
 });
 
 test('leases count from where the run began, across restarts, and not where a fault struck', (t) => {
@@ -75,10 +75,10 @@ test('an object must be what was acknowledged, or what an unknown outcome may ha
   t.deepEqual(checkObject('a', { confirmed: '2' }, '2'), []);
   t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: '3' } }, '3'), []);
   t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: undefined } }, undefined), []);
-  t.deepEqual(checkObject('a', { confirmed: '2' }, '1'), ['a should be 2 and is 1']);
-  t.deepEqual(checkObject('a', { confirmed: undefined }, '1'), ['a should be gone and is 1']);
+  t.deepEqual(checkObject('a', { confirmed: '2' }, '1'), ['a should be 2 but is 1']);
+  t.deepEqual(checkObject('a', { confirmed: undefined }, '1'), ['a should be absent but is 1']);
   t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: '3' } }, undefined), [
-    'a should be 2 and is gone',
+    'a should be 2 but is absent',
   ]);
 });
 
@@ -100,7 +100,7 @@ test('a watch must see each write once, in order, and is told nothing else', (t)
     type: 'ERROR',
     object: { metadata: { name: '', resourceVersion: '' }, code: 410, message: 'too old' },
   });
-  t.deepEqual(watch.violations, ['c at 12 came after 12', 'the watch was told 410: too old']);
+  t.deepEqual(watch.violations, ['c at 12 came after 12', 'the watch received error 410: too old']);
 });
 
 test('a selector with a star is one of those that match, by chance, and its other signs are themselves', (t) => {

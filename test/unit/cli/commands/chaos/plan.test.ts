@@ -73,7 +73,7 @@ test('a rate can not fill a plan without bound', (t) => {
 });
 
 const refusals: readonly [string, RegExp][] = [
-  ['steps: []', /does nothing/],
+  ['steps: []', /the plan is empty/],
   [
     'steps: [{ after: 1s, do: kill cat tom }]',
     /steps\[0\]\.do: cannot kill "cat": use actor, shard, host, gateway or agent/,
@@ -83,14 +83,14 @@ const refusals: readonly [string, RegExp][] = [
   ['steps: [{ after: 1s, do: drop ask.> --rate 2 --for 1s }]', /the rate must be a number from 0 to 1/],
   ['steps: [{ after: 1s, do: drop ask.> --by 1s --for 1s }]', /drop has no --by/],
   ['steps: [{ after: soon, do: kill host h1 }]', /steps\[0\]\.after: "soon" is not a duration/],
-  ['steps: [{ when: 1s, do: kill host h1 }]', /steps\[0\] has no field when: it has after, do/],
+  ['steps: [{ when: 1s, do: kill host h1 }]', /steps\[0\] has an unknown field when; valid fields are after, do/],
   ['steps: [{ after: 1s }]', /do is missing/],
-  ['rates: [{ every: 5s, do: kill host h1 }]', /for is missing/],
+  ['rates: [{ every: 5s, do: kill host h1 }]', /a plan with rates needs a duration/],
   ['for: 5s\nsteps: [{ after: 6s, do: kill host h1 }]', /the steps take longer/],
   ['for: 3000m\nsteps: [{ do: kill host h1 }]', /for must be at most 60 minutes/],
-  ['load: { writesPerSecond: "20" }\nsteps: [{ do: kill host h1 }]', /writesPerSecond is a number, .* without quotes/],
+  ['load: { writesPerSecond: "20" }\nsteps: [{ do: kill host h1 }]', /writesPerSecond must be a number without quotes/],
   ['for: [', /the plan is not valid YAML/],
-  ['- 1', /the plan must have fields/],
+  ['- 1', /the plan must be a mapping with the fields/],
 ];
 
 for (const [text, message] of refusals)

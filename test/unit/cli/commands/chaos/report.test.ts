@@ -27,10 +27,10 @@ test('a report says what was done to whom, what held, and which recovery was the
   const text = reportLines(aReport()).join('\n');
   t.regex(text, /seed 7: 2 faults in 60\.0 s\n/);
   t.regex(text, /5\.0 s +kill host \* +host h2 +2\.3 s/);
-  t.regex(text, /left out: host h1 is left alone +-/);
+  t.regex(text, /skipped: host h1 is left alone +-/);
   t.regex(text, /every shard has an owner +held +313 shards/);
   t.regex(text, /100 acknowledged, 1 with unknown outcome/);
-  t.regex(text, /Slowest recovery: 2\.3 s, of kill host \* \(host h2\) at 5\.0 s\npassed$/);
+  t.regex(text, /Slowest recovery: 2\.3 s, from kill host \* \(host h2\) at 5\.0 s\npassed$/);
 });
 
 test('a broken invariant fails a run, and one that could not be checked does not', (t) => {
@@ -47,5 +47,5 @@ test('a fault that the cluster did not get over fails a run, one that was left o
 
 test('without a recovery there is no slowest one', (t) => {
   t.is(slowestOf([leftOut]), undefined);
-  t.regex(reportLines(aReport({ faults: [] })).join('\n'), /Slowest recovery: none was seen/);
+  t.regex(reportLines(aReport({ faults: [] })).join('\n'), /Slowest recovery: no recovery was observed/);
 });

@@ -65,7 +65,7 @@ test('a DaemonSet tells each node that it skips, and all that the node would nee
     ],
   });
   const lines = daemonLines(shown).join('\n');
-  t.regex(lines, /runs on 1 of the 3 nodes that it is for; the cluster has 7\n/);
+  t.regex(lines, /running on 1 of 3 eligible nodes; the cluster has 7\n/);
   t.regex(lines, /\n {2}logs-b +n2 +0\/7 nodes are available/);
   t.regex(lines, /\n {2}1 +n6 +no taint gpu=yes:NoSchedule \(or a toleration\) \+ labels that match disk=ssd$/);
 });
@@ -74,6 +74,6 @@ test('a DaemonSet that is on every node has nothing to explain', (t) => {
   const shown = daemonPlacement(aSet({}), nodes.slice(0, 1), pods.slice(0, 1));
   t.deepEqual(daemonLines(shown), [
     'DaemonSet:    shop/logs',
-    'Stands:       runs on 1 of the 1 nodes that it is for; the cluster has 1',
+    'Status:       running on 1 of 1 eligible nodes; the cluster has 1',
   ]);
 });

@@ -40,7 +40,7 @@ test('a remedy names all that a node would need, with what is lacking on the nea
     [
       '5',
       'a, b, c, …',
-      'no taint gpu=yes:NoSchedule (or a toleration) + labels that match disk=ssd + 250m more cpu, 512Mi more memory (the first named; others more)',
+      'no taint gpu=yes:NoSchedule (or a toleration) + labels that match disk=ssd + 250m more cpu, 512Mi more memory (on the first node; the others may need more)',
     ],
   ]);
 });
@@ -58,9 +58,9 @@ test('plug-ins that tell nodes apart are columns with their weights; the others 
     pools: [{ pool: 'pool-1', nodes: 2, said: 'offers', offers: 2 }],
   };
   const lines = placementLines(shown({ standing: 'bound', node: 'n2', now })).join('\n');
-  t.regex(lines, /Auction now, had it no place yet: 2 nodes in 1 pool, 2 would take it\./);
-  t.regex(lines, /NODE +TOTAL +NodeResourcesFit×1\n +n1 +390\.0 +90\.0\n +n2 \(runs there\) +350\.0 +50\.0/);
-  t.regex(lines, /the same for all: TaintToleration×3 300\.0/);
+  t.regex(lines, /Auction now, as if the pod were not scheduled: 2 nodes in 1 pool, 2 would accept it\./);
+  t.regex(lines, /NODE +TOTAL +NodeResourcesFit×1\n +n1 +390\.0 +90\.0\n +n2 \(current\) +350\.0 +50\.0/);
+  t.regex(lines, /equal on all nodes: TaintToleration×3 300\.0/);
 });
 
 test('nodes that nobody speaks for are told apart from those that decline', (t) => {
@@ -69,11 +69,11 @@ test('nodes that nobody speaks for are told apart from those that decline', (t) 
     { pool: 'pool-2', nodes: 2, said: 'silent', offers: 0 },
   ];
   const lines = placementLines(shown({ now: { ...nothing, nodes: 3, silentNodes: 2, pools } })).join('\n');
-  t.regex(lines, /3 nodes in 2 pools, none would take it, and nobody speaks for 2 others now\./);
-  t.regex(lines, /pool-2 +2 +\? +- +no answer: its bidder has no owner now/);
+  t.regex(lines, /3 nodes in 2 pools, none would accept it, and 2 others cannot be queried now\./);
+  t.regex(lines, /pool-2 +2 +\? +- +no response: the bidder of this pool is starting or has no host/);
 });
 
-test('where a pod is for one node alone, as those of DaemonSets are, nothing is asked of the others', (t) => {
+test('where a pod is pinned to one node, as those of DaemonSets are, nothing is asked of the others', (t) => {
   const others = [{ kind: 'label', what: 'metadata.name In [n1]' }];
   const obstacles = [
     { hurdles: [{ kind: 'resource', what: 'cpu' }], nodes: 1, names: ['n1'], lacking: { cpu: 250 } },
@@ -81,28 +81,28 @@ test('where a pod is for one node alone, as those of DaemonSets are, nothing is 
   ];
   const reasons = [{ reason: 'Insufficient cpu', nodes: 1, names: ['n1'] }];
   const lines = placementLines(shown({ now: { ...nothing, nodes: 7, reasons, obstacles } })).join('\n');
-  t.regex(lines, /\n {2}1 +n1 +250m more cpu\nThe pod is for one node alone: metadata\.name In \[n1\]\.$/);
+  t.regex(lines, /\n {2}1 +n1 +250m more cpu\nThe pod is pinned to one node: metadata\.name In \[n1\]\.$/);
 });
 
 test('a cluster without nodes, a gated pod and a foreign one get a plain word', (t) => {
   t.true(placementLines(shown({ now: nothing })).includes('The cluster has no nodes.'));
   t.regex(
     placementLines(shown({ standing: 'gated' })).join('\n'),
-    /not auctioned before its spec\.schedulingGates are gone/,
+    /not scheduled until its spec\.schedulingGates are removed/,
   );
   t.regex(
     placementLines(shown({ standing: 'foreign', schedulerName: 'mine' })).join('\n'),
-    /no profile serves schedulerName "mine" here.*Profiles: default-scheduler/,
+    /no profile serves schedulerName "mine" in this cluster.*Profiles: default-scheduler/,
   );
 });
 
 test('a pod that has won a node and isn’t bound yet waits for what it needs there, not for an auction', (t) => {
   const held = { at: 'now', pods: 1, pools: 1, asked: [], awarded: 1, node: 'n1' };
-  const standing = (more: object) => placementLines(shown(more)).find((line) => line.startsWith('Stands:'));
+  const standing = (more: object) => placementLines(shown(more)).find((line) => line.startsWith('Status:'));
   t.is(
     standing({ held }),
-    'Stands:       has won n1, and waits for its volumes or devices: the events of its claims say why',
+    'Status:       assigned to n1, but waiting for its volumes or devices: see the events of its claims',
   );
-  t.is(standing({}), 'Stands:       waits, and has not been auctioned yet');
-  t.is(standing({ held, message: 'no room' }), 'Stands:       waits: no room');
+  t.is(standing({}), 'Status:       pending: no scheduling attempt yet');
+  t.is(standing({ held, message: 'no room' }), 'Status:       pending: no room');
 });

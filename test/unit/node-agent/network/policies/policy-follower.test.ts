@@ -110,7 +110,7 @@ test('where the machine refuses the rules a pod does not begin, and says why', a
   const state = stateOf(follower.untilGuarded('uid-1'));
   await clock.advance(20_000);
   await settle();
-  t.is(state(), 'its network policies are not in force: no nft');
+  t.is(state(), "the pod's network policies are not enforced yet: no nft");
   machine.isBroken = false;
   const again = stateOf(follower.untilGuarded('uid-1'));
   await clock.advance(5_000);
@@ -135,7 +135,7 @@ test('when the last policy goes while the machine is busy with the one before, n
 const held = (uid: string, address: string) => ({ uid, address });
 const withoutPolicies = { items: [], held: [held('uid-1', '10.200.0.2')] };
 const withPolicies: PolicyCheckpoint = { items: [any, [podItem('uid-1'), denied]], held: withoutPolicies.held };
-const NOT_RECEIVED = /^its network policies are not in force: the node has not received them/;
+const NOT_RECEIVED = /^the pod's network policies are not enforced yet: the node has not received them/;
 
 /** What becomes of a pod whose node hears nothing from the control plane. */
 async function startOffline(options: FollowerOptions, uid = 'uid-1') {
