@@ -14,12 +14,14 @@ export function flagsTakenByNpm(
   environment: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
   if (!command || environment['npm_lifecycle_event'] === undefined) return undefined;
-  const flags = command.options.filter(
-    ({ long }) =>
-      long && !ofNpm.includes(long) && environment[`npm_config_${long.slice(2).replaceAll('-', '_')}`] !== undefined,
-  );
+  const isConsumed = (flag = '') =>
+    flag.startsWith('--') &&
+    !ofNpm.includes(flag) &&
+    environment[`npm_config_${flag.slice(2).replaceAll('-', '_')}`] !== undefined;
+  // Commander stores an alias such as `--data-dir` as the short flag.
+  const flags = command.options.filter(({ long, short }) => isConsumed(long) || isConsumed(short));
   if (flags.length === 0) return undefined;
-  const usage = flags.map(({ flags: text }) => text.replace(/^-\w, /, '')).join(' ');
-  const taken = flags.map(({ long }) => long).join(' ');
+  const usage = flags.map(({ flags: text }) => text.replace(/^\S+, /, '')).join(' ');
+  const taken = flags.map(({ long, short }) => (isConsumed(long) ? long : short)).join(' ');
   return `npm consumed ${taken}: put -- before Troupe's flags, as in ${commandLine(command.name())} -- ${usage}`;
 }

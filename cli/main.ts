@@ -98,6 +98,7 @@ function commandsFor(word: string): Command {
 function addPermissions(program: Command): void {
   program
     .command('rights')
+    .alias('permissions')
     .description('Generate or update the NATS and Redis credentials and ACLs of a manually installed cluster')
     .requiredOption('--out <dir>', 'Output directory; use one per NATS and Redis pair, for all clusters on them')
     .option('--cluster <name>', 'Cluster name', 'troupe')
@@ -125,7 +126,7 @@ function addDown(program: Command): void {
   program
     .command('down')
     .description('Stop a single-node cluster and remove its containers and network')
-    .option('--data <dir>', 'Data directory of the cluster', parseDirectory, './.troupe')
+    .option('--data-dir, --data <dir>', 'Data directory of the cluster', parseDirectory, './.troupe')
     .option('--purge', "Also delete the cluster's data", false)
     .addOption(
       new Option('--keep-pods', 'Stop only Troupe; pods keep running and the next start adopts them').conflicts(
@@ -141,7 +142,7 @@ function addStatus(program: Command): void {
   program
     .command('status')
     .description('List the clusters running on this machine')
-    .option('--data <dir>', 'Show only the cluster in this data directory')
+    .option('--data-dir, --data <dir>', 'Show only the cluster in this data directory')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./commands/status/main.js')).showStatus(options));
 }

@@ -32,7 +32,7 @@ export function addExplainPlacement(program: Command): void {
     .argument('<pod>', 'Pod name, or daemonset/NAME')
     .option('-n, --namespace <name>', 'Namespace (default: from the kubeconfig)')
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
+    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',

@@ -52,7 +52,12 @@ export function defineUp(program: Command): Command {
     .command('up', { isDefault: true })
     .description('Start a single-node cluster, or attach to the one running in the data directory')
     .addOption(configOption())
-    .option('--data <dir>', 'Data directory for state, certificates and the kubeconfig', parseDirectory, './.troupe')
+    .option(
+      '--data-dir, --data <dir>',
+      'Data directory for state, certificates and the kubeconfig',
+      parseDirectory,
+      './.troupe',
+    )
     .option(
       '--api <host:port>',
       'API listen address; port 0 picks a free port (default: the last port used, else 127.0.0.1:6443 or the next free port)',
@@ -156,7 +161,7 @@ export function defineHost(program: Command): Command {
   const host = withBalancerPool(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true))));
   return withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
-    .option('--data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')
+    .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
     .option('--rebalance', `${rebalanceHelp}; must match on all hosts`)
     .option('--service-cidr <range>', serviceRangeHelp)
@@ -171,7 +176,7 @@ export function defineHost(program: Command): Command {
 export function defineGateway(program: Command): Command {
   return withAccessFlags(withClusterFlags(program.command('gateway'), true))
     .description('Run a stateless Kubernetes API server')
-    .option('--data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
+    .option('--data-dir, --data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
     .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', parseHostAndPort)
     .option('--service-cidr <ranges>', `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`)
     .option(
@@ -189,7 +194,12 @@ export function defineGateway(program: Command): Command {
 export function defineNode(program: Command): Command {
   return withNodeRegistration(withIngressProxyFlags(withClusterFlags(program.command('node'), false)))
     .description("Run the node agent, which runs this machine's pods")
-    .option('--data <dir>', 'Data directory for pods, volumes and the log', parseDirectory, './.troupe/node')
+    .option(
+      '--data-dir, --data <dir>',
+      'Data directory for pods, volumes and the log',
+      parseDirectory,
+      './.troupe/node',
+    )
     .option(
       '--runtime <name>',
       'Container runtime: docker or simulated (default: docker if available)',

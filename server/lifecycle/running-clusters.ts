@@ -13,6 +13,7 @@ export interface RunningCluster {
 }
 
 const defaultDataDirectory = './.troupe';
+const dataFlags = ['--data', '--data-dir'];
 
 /** Sorted by data directory. Empty on systems without /proc. */
 export function runningClusters(processes = '/proc'): RunningCluster[] {
@@ -59,7 +60,7 @@ function dataDirectoriesOf(entry: string): string[] {
     const data = parseDataFlag(line);
     if (data === undefined) return [];
     const has = (flag: string) => line.some((word) => word.split('=')[0] === flag);
-    if (has('--config') && !has('--data')) return openDataDirectories(entry);
+    if (has('--config') && !dataFlags.some(has)) return openDataDirectories(entry);
     return [path.resolve(readlinkSync(path.join(entry, 'cwd')), data)];
   } catch {
     return [];
@@ -93,7 +94,7 @@ export function parseDataFlag(line: readonly string[]): string | undefined {
   const [command = 'up', ...rest] = words ?? [];
   if (!words || (command !== 'up' && !command.startsWith('-'))) return undefined;
   const args = [command, ...rest];
-  const at = args.findLastIndex((word) => word === '--data' || word.startsWith('--data='));
+  const at = args.findLastIndex((word) => dataFlags.includes(word.split('=')[0]!));
   if (at === -1) return defaultDataDirectory;
-  return args[at] === '--data' ? args[at + 1] : args[at]?.slice('--data='.length);
+  return args[at]!.split(/=(.*)/s)[1] ?? args[at + 1];
 }

@@ -42,7 +42,7 @@ real('an operator whose key allows chaos reaches hosts, gateways and, through a 
   for (const who of ['agent sim', 'gateway gateway-1', 'host host-1'])
     t.true(said.includes(`${who}: delay changes.>`), said);
   t.regex(await troupe('chaos', 'status'), /^agent +sim +\d+ +delay changes\.>/m);
-  t.regex(await troupe('chaos', 'calm'), /agent sim: calm/);
+  t.regex(await troupe('chaos', 'calm'), /agent sim: stopped all faults/);
   t.is(await troupe('chaos', 'kill', 'agent', 'sim-2'), 'agent sim: killed\n');
   t.is(await agent.ended(), null);
   t.deepEqual(nats.log.match(/.*Violation.*/g), null);

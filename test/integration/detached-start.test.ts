@@ -47,6 +47,6 @@ checkDocker(
 test('an empty name of a data folder is refused, because it would mean the current folder', async (t) => {
   for (const command of ['up', 'down']) {
     const error = (await t.throwsAsync(runTroupe([command, '--data', '']))) as Error & { stderr: string };
-    t.regex(error.stderr, /^error: option '--data <dir>' argument '' is invalid\. Must not be empty\.$/m);
+    t.regex(error.stderr, /^error: option '--data-dir, --data <dir>' argument '' is invalid\. Must not be empty\.$/m);
   }
 });

@@ -58,7 +58,8 @@ export function commandLines(command: readonly string[] = []): string[] {
   const options = entries('(?:Options|.* options|.* settings)').map((entry) => {
     const [, flags = ''] = /^ {2}(\S.*?)(?: {2}|$)/.exec(entry) ?? [];
     const notes = entry.replace(/\s+/g, ' ').match(NOTES) ?? [];
-    return [name, flags, ...notes].filter(Boolean).join(' ');
+    // `--data-dir, --data <dir>` has a second name.
+    return [name, flags.replace(/^--[\w-]+, /, ''), ...notes].filter(Boolean).join(' ');
   });
   const commands = entries('(?:Commands|.* commands)').flatMap((entry) => {
     // `k|kubectl [args...]` has a second name.

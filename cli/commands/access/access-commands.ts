@@ -6,7 +6,7 @@ import { parseJsonFormat } from '../../flags/shared-flags.js';
 const withKubeconfigFlags = (command: Command): Command =>
   command
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
+    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 export function addAccess(program: Command): void {
   const access = program

@@ -43,7 +43,7 @@ export function addChaos(program: Command): void {
     .option('--kubeconfig <file>', 'Kubeconfig for the generated load (default: $KUBECONFIG)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./run.js')).run(options));
-  withOperatorFlags(chaos.command('calm'))
+  withOperatorFlags(chaos.command('calm').alias('stop'))
     .description('Stop all active bus faults')
     .action(async (options) => (await import('./main.js')).calm(options));
   withOperatorFlags(chaos.command('status'))

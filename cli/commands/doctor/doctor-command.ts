@@ -9,7 +9,7 @@ export function addDoctor(program: Command): void {
     .command('doctor')
     .description("Check the cluster's security settings and suggest fixes")
     .option(
-      '--data <dir>',
+      '--data-dir, --data <dir>',
       `Data directory of the cluster or of a gateway; if no cluster runs there, this machine's fleet is checked (default: "./.troupe")`,
       parseDirectory,
     )

@@ -6,6 +6,7 @@ import { withKubeconfigFlags, asDefaultSubcommand } from '../network/network-com
 export function addIngressProxy(program: Command): void {
   const edge = program
     .command('edge')
+    .alias('ingress-proxy')
     .description('Inspect the ingress proxy: routes, request log and URL traces')
     .helpCommand(false);
   asDefaultSubcommand(withKubeconfigFlags(edge.command('show', { isDefault: true })))
@@ -13,7 +14,7 @@ export function addIngressProxy(program: Command): void {
     .option('--node <name>', 'Node to query (default: the first that runs the proxy)')
     .addHelpText('after', examples('edge', ['', '--node a']))
     .action(async (options) => (await import('./main.js')).showIngressProxy(options));
-  withKubeconfigFlags(edge.command('log'))
+  withKubeconfigFlags(edge.command('log').alias('logs'))
     .description('Print the most recent requests that a node served')
     .option('--node <name>', 'Node to query (default: the first that runs the proxy)')
     .option('--tail <lines>', 'Number of requests to print', '100')

@@ -7,9 +7,10 @@ import { parseDirectory } from '../../../server/flags/shared-flags.js';
 export function addFailoverManager(program: Command): void {
   program
     .command('keeper')
+    .alias('failover-manager')
     .description('Run automatic Redis failover on three control-plane nodes')
     .option('--fleet <file>', "Path to this machine's fleet file, which describes its cluster", FLEET_FILE)
-    .option('--data <dir>', 'Directory for the log', parseDirectory, './.troupe/keeper')
+    .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/keeper')
     .addHelpText('after', examples('keeper', [`--fleet ${FLEET_FILE}`]))
     .action(async (options) =>
       (await import('../../../fleet/failover/run-failover-manager.js')).runFailoverManager(options),

@@ -157,7 +157,7 @@ const withVirtualIpFlags = (command: Command, more = ''): Command =>
 function addMachines(program: Command): void {
   const machines = program
     .command('machines')
-    .alias('machine')
+    .aliases(['nodes', 'machine'])
     .description('List, add, drain, replace and remove machines')
     .helpCommand(false);
   withAdminFlags(machines.command('list', { isDefault: true }))
@@ -167,14 +167,14 @@ function addMachines(program: Command): void {
   withAdminFlags(machines.command('token'))
     .description('Create a join token and print the join command')
     .option(
-      '--control',
+      '--control-plane, --control',
       'Join as a control-plane node, which also runs a host, a gateway, NATS and a store replica',
       false,
     )
     .option('--hours <count>', 'Hours until the token expires', integerUpTo(hoursMax), 1)
     .option('--uses <count>', 'Number of machines that can use the token', integerUpTo(usesMax), 1)
     .action(async (options) => (await import('./machines.js')).printJoinToken(options));
-  withAdminFlags(machines.command('remove'))
+  withAdminFlags(machines.command('remove').alias('delete'))
     .description('Remove a machine from the cluster, revoke its credentials and reschedule its pods')
     .argument('<name>', 'Machine name')
     .addHelpText('after', examples('machines', ['remove m4']))
@@ -221,14 +221,14 @@ const runtimeOption = (help = 'Container runtime'): Option =>
 
 const withSetupFlags = (command: Command): Command =>
   withFleetFlag(command)
-    .option('--name <name>', "This machine's name in the cluster (default: its hostname)")
+    .option('--node-name, --name <name>', "This machine's name in the cluster (default: its hostname)")
     .option(
-      '--address <address>',
+      '--node-ip, --address <address>',
       'IP address at which other machines reach this one (default: its first address)',
       parseIpAddress,
     )
     .option(
-      '--data <dir>',
+      '--data-dir, --data <dir>',
       'Data directory; must be new or empty, such as a mount point',
       parseAbsolutePath,
       defaultDataDirectory,
@@ -250,7 +250,7 @@ export function addCerts(program: Command): void {
     .helpCommand(false)
     .description('Show certificate expiry (fails below 30 days), or rotate the CA')
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
+    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .addOption(new Option('--fleet <file>').default(FLEET_FILE).hideHelp())
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('certs', ['', '-o json']))

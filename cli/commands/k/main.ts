@@ -54,7 +54,7 @@ export function createClientCommand(finish: (code: number) => void): Command {
       .description(description)
       .option('-n, --namespace <name>', 'Namespace of the objects')
       .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-      .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
+      .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
       .addHelpText('after', `\nExamples:\n${lines.map((line) => `  ${commandText('k', line)}`).join('\n')}\n`)
       .action(async (...given: unknown[]) => {
         const argv = given

@@ -8,6 +8,7 @@ const DAYS_MAX = 365;
 export function addUsers(program: Command): void {
   const user = program
     .command('user')
+    .alias('users')
     .description('Add, list and remove users with client certificates')
     .helpCommand(false);
   withAdminFlags(user.command('add'))
@@ -28,7 +29,7 @@ export function addUsers(program: Command): void {
     .description('List users with their groups and certificate expiry')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./list-users.js')).listUsers(options));
-  withAdminFlags(user.command('remove'))
+  withAdminFlags(user.command('remove').alias('delete'))
     .description("Revoke a user's certificates and remove the user's role bindings")
     .argument('<name>', 'User name', parseUserName)
     .option('--force', 'Also revoke an unlisted user, whose certificate was issued another way')
@@ -39,7 +40,7 @@ export function addUsers(program: Command): void {
 const withAdminFlags = (command: Command): Command =>
   command
     .option('--kubeconfig <file>', 'Administrator kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
+    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 function parseUserName(text: string): string {
   if (text === 'kubernetes-admin')

@@ -21,6 +21,14 @@ function parse(content: string | Buffer, name = 'up', ...args: string[]) {
   return command.opts();
 }
 
+test('the alias of a flag is a key too, and either name on the command line overrides it', (t) => {
+  const content = 'data-dir: /a\nnode-name: m1\nnode-ip: 10.0.0.1';
+  t.like(parse(content, 'init'), { data: '/a', name: 'm1', address: '10.0.0.1' });
+  t.is(parse('data-dir: /a', 'up', '--data', '/b')['data'], '/b');
+  t.is(parse('data: /a', 'up', '--data-dir=/b')['data'], '/b');
+  t.throws(() => parse('data: /a\ndata-dir: /b'), { message: /already set on line 1/ });
+});
+
 test('values, switches and lists are parsed as their flags are', (t) => {
   const content = `nodes: 3
 network: off

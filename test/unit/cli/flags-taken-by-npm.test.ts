@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import { flagsTakenByNpm } from '../../../cli/flags-taken-by-npm.js';
 
 const up = new Command('up')
-  .option('--data <dir>')
+  .option('--data-dir, --data <dir>')
   .option('-d, --detach')
   .option('--node-shapes <file>')
   .option('--yes');
@@ -15,6 +15,7 @@ test('flags that npm kept are named with the line that works', (t) => {
     said,
     "npm consumed --data --node-shapes: put -- before Troupe's flags, as in npm start -- --data <dir> --node-shapes <file>",
   );
+  t.regex(flagsTakenByNpm(up, { ...start, npm_config_data_dir: 'true' })!, /^npm consumed --data-dir: /);
 });
 
 test('nothing is said of npm configuration, nor where npm has started nothing', (t) => {

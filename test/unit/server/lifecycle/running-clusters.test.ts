@@ -13,6 +13,8 @@ test('the data folder is read from a command line as `troupe up` reads it', (t) 
   t.is(parseDataFlag(line('build/cli/main.js up --data /a --nodes 3 --data=b')), 'b');
   t.is(parseDataFlag(line('/opt/troupe/build/bundle/main.js host --data /a')), undefined);
   t.is(parseDataFlag(line('/opt/other/main.js up --data /a')), undefined);
+  t.is(parseDataFlag(line('build/cli/main.js up --data /a --data-dir /b')), '/b');
+  t.is(parseDataFlag(line('build/cli/main.js up --data-dir=/a=b --nodes 3')), '/a=b');
   t.is(parseDataFlag([]), undefined);
 });
 

@@ -58,7 +58,7 @@ test('what failed comes first, then what is busy, and a long list is cut with a 
   const from = lines.findIndex((line) => line.startsWith('ACTOR'));
   t.regex(lines[from + 1]!, /^node-link\/n2 +h1 +1 +0 +1 +broken$/);
   t.regex(lines[from + 2]!, /^node-link\/n1 +h1 +1 +5 +0 +<none>$/);
-  t.is(lines.at(-1), '… and 7 more: -o json');
+  t.is(lines.at(-1), '… and 7 more; use -o json to see all');
 });
 
 test('each shard is told with its owner and epoch', (t) => {

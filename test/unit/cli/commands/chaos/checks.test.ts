@@ -108,6 +108,6 @@ test('a selector with a star is one of those that match, by chance, and its othe
   t.is(pick(['h1', 'h2', 'g1'], 'h*', 'host', last), 'h2');
   t.is(pick(['pods#1', 'pods#11', 'events#1'], 'pods#*', 'shard', { next: () => 0 }), 'pods#1');
   t.is(pick(['a.b', 'axb'], 'a.b', 'host', last), 'a.b');
-  t.throws(() => pick(['h1'], 'x', 'host', last), { message: 'no host is called x: there are h1' });
-  t.throws(() => pick([], '*', 'host', last), { message: 'no host is called *: there is none' });
+  t.throws(() => pick(['h1'], 'x', 'host', last), { message: 'no host matches x: choose from h1' });
+  t.throws(() => pick([], '*', 'host', last), { message: 'no host matches *: there are none' });
 });
