@@ -177,7 +177,7 @@ test.serial('every refusal is one line, and the exit code says so', async (t) =>
     await refused('apply -f -', 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndatum: {}\n'),
     /^Error from server.*: .*\.datum: field not declared in schema\n$/,
   );
-  t.regex(await refused('get pods --kubeconfig /no/such/file'), /^error: there is no \/no\/such\/file: .*\n$/);
+  t.regex(await refused('get pods --kubeconfig /no/such/file'), /^error: kubeconfig \/no\/such\/file not found: .*\n$/);
   const gone = path.join(troupe.dataFolder, 'gone.kubeconfig');
   writeFileSync(
     gone,
