@@ -2,13 +2,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { deadlineFor } from './deadlines.js';
 import { findServer } from './debian-binary.js';
 import { freeze } from './freeze.js';
+import { freePort } from './nats-server.js';
 
 export interface RedisServerOptions {
   /** The fsync policy of the append-only file. `none` disables the file. */
@@ -200,13 +200,4 @@ export class RedisServer {
     // A child process that rewrites the append-only file can still create files for a moment.
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 10 });
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }

@@ -2,6 +2,7 @@
 import test from 'ava';
 import { patching, webhookServer } from '../harness/webhook-server.js';
 import { MAPS, WebhookStage } from '../harness/webhook-stage.js';
+import { waitFor } from '../harness/deadlines.js';
 
 const FOR_PODS = { rules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] }] };
 const aPod = (name: string) => ({
@@ -158,6 +159,7 @@ test('a webhook that hangs ends in its time, and meanwhile holds up no write but
   const { message } = (await create('hanging')).body;
   t.true(message.endsWith(`Post "https://127.0.0.1:${hook.port}/hanging?timeout=1s": context deadline exceeded`));
   t.is((await create('fast')).status, 201);
+  await waitFor(() => held.length > 0);
   t.is(held.length, 1);
   held[0]!(); // Only now can it be over.
   t.is((await slow).status, 201);

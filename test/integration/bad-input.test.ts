@@ -36,6 +36,8 @@ async function storesNothing(t: ExecutionContext, { k }: ClusterTestContext, act
       ({ metadata }: { metadata: { uid: string; resourceVersion: string } }) =>
         `${metadata.uid} ${metadata.resourceVersion}`,
     );
+  // A controller adds this ConfigMap shortly after the namespace is created.
+  await k.ok('wait --for=create cm/kube-root-ca.crt');
   const before = await all();
   await act();
   t.deepEqual(await all(), before);

@@ -71,7 +71,7 @@ test('only a certificate of the cluster, for clients and of today, says who some
 
 test('a connection that is kept is refused once its certificate has ended', async (t) => {
   const { ca, connect } = await start(t);
-  const notAfterMs = (Math.floor(Date.now() / 1000) + 4) * 1000;
+  const notAfterMs = (Math.floor(Date.now() / 1000) + 10) * 1000;
   const ask = connect(made({ notAfterMs }, ca));
   t.like(await ask(), { who: 'jane', isReused: false });
   await pause(notAfterMs - Date.now() + 50);

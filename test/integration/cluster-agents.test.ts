@@ -10,6 +10,7 @@ import { ClusterProcesses } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { findSkipReason } from '../harness/on-cluster.js';
+import { deadlineFor } from '../harness/deadlines.js';
 
 const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;
@@ -76,7 +77,8 @@ check(`a restart of NATS ends streams with an error instead of a hang, and the n
   await follow.prints(/up\n/); // Asked only while NATS is away, it would wait and go on.
   await cluster.nats.kill();
   await cluster.nats.startAgain();
-  const outcome = await Promise.race([Promise.all([endless.ended, follow.ended]), pause(20_000, undefined)]);
+  const timeout = pause(deadlineFor(20_000), undefined, { ref: false });
+  const outcome = await Promise.race([Promise.all([endless.ended, follow.ended]), timeout]);
   t.truthy(outcome, 'kubectl hangs');
   t.not(outcome![0].code, 0);
   t.regex(outcome![0].stderr, /NATS|stream/);

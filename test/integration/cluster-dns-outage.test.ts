@@ -7,6 +7,7 @@ import test from 'ava';
 import { ClusterProcesses } from '../harness/cluster-processes.js';
 import { until } from '../harness/kubectl-session.js';
 import { findSkipReason } from '../harness/on-cluster.js';
+import { deadlineFor } from '../harness/deadlines.js';
 
 const why =
   process.getuid?.() === 0 ? await findSkipReason({ runtime: 'docker' }) : 'only an agent that is root has DNS';
@@ -21,8 +22,8 @@ check(`names are found without a control plane${why ? ` (skipped: ${why})` : ''}
     .in('default')
     .apply({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec: { ports } });
   const { clusterIP } = (await cluster.kubectl.in('default').get('service web')).spec;
-  const found = async () => {
-    const client = new Resolver({ timeout: 500, tries: 1 });
+  const found = async (timeout = 500) => {
+    const client = new Resolver({ timeout, tries: 1 });
     // Another cluster of this machine may have taken the address while this node was away.
     client.setServers([readFileSync(path.join(node!.dataFolder, 'dns-address'), 'utf8').trim()]);
     return client.resolve4('web.default.svc.cluster.local').catch((error: Error) => [error.message]);
@@ -31,7 +32,7 @@ check(`names are found without a control plane${why ? ` (skipped: ${why})` : ''}
   await until(found, isFound);
 
   await Promise.all([cluster.gateway, ...cluster.hosts].map((one) => one.stop('SIGKILL')));
-  t.deepEqual(await found(), [clusterIP]);
+  t.deepEqual(await found(deadlineFor(1_000)), [clusterIP]);
   await node!.stop();
   t.notDeepEqual(await found(), [clusterIP]);
   node!.start();

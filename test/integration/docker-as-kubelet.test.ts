@@ -82,11 +82,16 @@ check(
 );
 
 check('a liveness command that isn’t there kills nobody, and says what is wrong', async (t, { k }) => {
-  const livenessProbe = { exec: { command: ['/no/such/program'] }, periodSeconds: 1, failureThreshold: 1 };
+  const livenessProbe = {
+    exec: { command: ['/no/such/program'] },
+    periodSeconds: 1,
+    timeoutSeconds: 20,
+    failureThreshold: 1,
+  };
   await k.apply(aPod('typo', { container: { ...idle, livenessProbe } }));
   const told = await until(
     () => k.ok('describe pod typo'),
-    (text) => /Unhealthy .*\(x[3-9] over/.test(text),
+    (text) => /Unhealthy .*\(x([3-9]|\d\d+) over/.test(text),
     60_000,
   );
   t.regex(told, /Liveness probe errored and resulted in unknown state: OCI runtime exec failed.*no such file/);
@@ -148,12 +153,13 @@ check('a pod that asks for half a core gets its share beside a busy one that ask
 });
 
 check('a container that its liveness probe gave up is unready before its grace is over', async (t, { k }) => {
-  const script = "touch /tmp/ok; trap '' TERM; sleep 5; rm /tmp/ok; while :; do sleep 1; done";
-  const exec = { command: ['test', '-f', '/tmp/ok'] };
-  const livenessProbe = { exec, periodSeconds: 1, failureThreshold: 1, initialDelaySeconds: 2 };
-  const container = { ...sh(script), livenessProbe, readinessProbe: { exec, periodSeconds: 1, failureThreshold: 3 } };
+  const script = "touch /tmp/ok; trap '' TERM; while :; do sleep 1; done";
+  const probe = { exec: { command: ['test', '-f', '/tmp/ok'] }, periodSeconds: 1, timeoutSeconds: 20 };
+  const livenessProbe = { ...probe, failureThreshold: 1, initialDelaySeconds: 2 };
+  const container = { ...sh(script), livenessProbe, readinessProbe: { ...probe, failureThreshold: 3 } };
   await k.apply(aPod('hung', { container, pod: { terminationGracePeriodSeconds: 30 } }));
   await k.ok('wait --for=condition=Ready pod/hung --timeout=60s');
+  await k.ok('exec hung -- rm /tmp/ok');
   const unready = await until(
     () => firstOf(k, 'hung'),
     ({ ready }) => !ready,

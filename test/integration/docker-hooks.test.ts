@@ -7,7 +7,12 @@ import { onCluster } from '../harness/on-cluster.js';
 const check = await onCluster({ runtime: 'docker' });
 
 const sh = (script: string) => ({ image: TEST_IMAGE, command: ['sh', '-c', script] });
-const everySecond = (...command: string[]) => ({ exec: { command }, periodSeconds: 1, failureThreshold: 1 });
+const everySecond = (...command: string[]) => ({
+  exec: { command },
+  periodSeconds: 1,
+  timeoutSeconds: 20,
+  failureThreshold: 1,
+});
 const hasFile = (file: string) => everySecond('test', '-f', file);
 
 // biome-ignore lint/suspicious/noExplicitAny: a status that a test looks into
@@ -29,8 +34,13 @@ check('a container starts when the postStart hook of the one before has ended', 
   const volumeMounts = [{ name: 'o', mountPath: '/o' }];
   const postStart = { exec: { command: ['sh', '-c', 'sleep 2; touch /o/proxy-is-ready'] } };
   const containers = [
-    { name: 'proxy', ...sh('sleep 5'), volumeMounts, lifecycle: { postStart } },
-    { name: 'app', ...sh('ls /o/proxy-is-ready'), volumeMounts },
+    {
+      name: 'proxy',
+      ...sh('until test -e /o/app-has-run; do sleep 0.2; done'),
+      volumeMounts,
+      lifecycle: { postStart },
+    },
+    { name: 'app', ...sh('ls /o/proxy-is-ready; code=$?; touch /o/app-has-run; exit $code'), volumeMounts },
   ];
   const volumes = [{ name: 'o', emptyDir: {} }];
   await k.apply(aPod('order', { pod: { restartPolicy: 'Never', containers, volumes } }));
@@ -44,15 +54,22 @@ check('a container starts when the postStart hook of the one before has ended', 
 
 check('a hook by HTTP has succeeded whatever the answer is', async (t, { k }) => {
   const lifecycle = { postStart: { httpGet: { path: '/warm-up', port: 8080 } } };
-  await k.apply(aPod('warm', { container: { ...sh('mkdir /w; exec httpd -f -p 8080 -h /w'), lifecycle } }));
+  // A hook can run before its own container listens, so an earlier container of the pod is the server.
+  const untilListening = { exec: { command: ['sh', '-c', 'until test -e /tmp/listening; do sleep 0.1; done'] } };
+  const serve = sh('mkdir /w; httpd -p 8080 -h /w; touch /tmp/listening; exec sleep 3600');
+  const containers = [
+    { name: 'server', ...serve, lifecycle: { postStart: untilListening } },
+    { name: 'hooked', ...sh('exec sleep 3600'), lifecycle },
+  ];
+  await k.apply(aPod('warm', { pod: { containers } }));
   await k.ok('wait --for=condition=Ready pod/warm --timeout=60s');
-  t.is((await firstOf(k, 'warm')).restartCount, 0);
+  t.is(await k.ok('get pod warm -o jsonpath={.status.containerStatuses[*].restartCount}'), '0 0');
 });
 
 check('a pod that is deleted is unready as soon as its probe says so', async (t, { k }) => {
-  const script = "touch /tmp/ready; trap 'rm /tmp/ready; sleep 12; exit 0' TERM; while :; do sleep 0.2; done";
+  const script = "touch /tmp/ready; trap 'rm /tmp/ready' TERM; until test -e /tmp/drained; do sleep 0.2; done";
   const container = { ...sh(script), readinessProbe: hasFile('/tmp/ready') };
-  await k.apply(aPod('draining', { container, pod: { terminationGracePeriodSeconds: 20 } }));
+  await k.apply(aPod('draining', { container, pod: { terminationGracePeriodSeconds: 120 } }));
   await k.ok('wait --for=condition=Ready pod/draining --timeout=60s');
   await k.ok('delete pod draining --wait=false');
   const unready = await until(
@@ -61,4 +78,5 @@ check('a pod that is deleted is unready as soon as its probe says so', async (t,
     10_000,
   );
   t.truthy(unready.state.running);
+  await k.run('exec draining -- touch /tmp/drained'); // The container may exit before the command does.
 });

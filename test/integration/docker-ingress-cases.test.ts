@@ -15,8 +15,9 @@ import { removeTroupe, TroupeProcess } from '../harness/troupe-process.js';
 
 const found = findServer('haproxy');
 const why = (await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
+// One test at a time, because the echo server's listen queue is too short for many simultaneous connections.
 const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>
-  why ? test.skip(`${title} (skipped: ${why})`, body) : test(title, body);
+  why ? test.skip(`${title} (skipped: ${why})`, body) : test.serial(title, body);
 
 /** `npm run check:ingress-cases` waits longer than the proxy's default timeout of 60 seconds. */
 const SLOW_SECONDS = Number(process.env['TROUPE_SLOW_RESPONSE_SECONDS'] ?? 3);
@@ -223,6 +224,10 @@ test.before(async () => {
   await waitFor(200, 'allow.test');
   await waitFor(200, 'slow.test');
   await waitFor(308, 'tls.test');
+  await until(
+    () => ask('tls.test', '/', { isTls: true }).catch(() => undefined),
+    (answer) => answer?.certificate === 'tls.test',
+  );
   await waitFor(401, 'login.test', '/admin');
 });
 

@@ -180,7 +180,11 @@ test('who sends a header or a body piece by piece is told that time is up, while
     socket.write(head);
     const timer = setInterval(() => socket.write('a'), 20);
     t.teardown(() => clearInterval(timer));
-    return text(socket);
+    // A byte that arrives after the server has closed the socket causes a reset, which follows the response.
+    let response = '';
+    socket.on('data', (part: Buffer) => (response += part.toString()));
+    await new Promise((resolve) => socket.once('close', resolve));
+    return response;
   };
   const slow = [
     drip('GET /livez HTTP/1.1\r\nHost: '),

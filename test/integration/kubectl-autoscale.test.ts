@@ -32,7 +32,11 @@ check('a Deployment grows while its pods use more than they should', async (t, {
     ({ spec }: any) => spec.replicas === 3,
   );
   await k.ok('rollout status deployment/web --timeout=30s');
-  t.regex(await k.ok('get hpa web'), /Deployment\/web +cpu: 1[12]\d%\/50% +1 +3 +\d/);
+  // A single sample can be off on a busy machine.
+  await until(
+    () => k.ok('get hpa web'),
+    (row) => /Deployment\/web +cpu: 1[12]\d%\/50% +1 +3 +\d/.test(row),
+  );
   const described = await k.ok('describe hpa web');
   t.regex(
     described,

@@ -45,14 +45,14 @@ check('whoever got a certificate may do what the roles of its groups allow', asy
 
 check('a bootstrap token says who somebody is, signs cluster-info, and goes when it ends', async (t, { k, troupe }) => {
   const [id, secret] = ['abcdef', '0123456789abcdef'];
-  const expiration = new Date(Date.now() + 12_000).toISOString();
+  const expiringIn = (ms: number) => ({ expiration: new Date(Date.now() + ms).toISOString() });
   const usages = { 'usage-bootstrap-authentication': 'true', 'usage-bootstrap-signing': 'true' };
   await k.in('kube-system').apply({
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name: `bootstrap-token-${id}` },
     type: 'bootstrap.kubernetes.io/token',
-    stringData: { 'token-id': id, 'token-secret': secret, expiration, ...usages },
+    stringData: { 'token-id': id, 'token-secret': secret, ...expiringIn(3_600_000), ...usages },
   });
   const ask = async (token: string) => {
     const options = { anonymous: true, headers: { authorization: `Bearer ${token}` } };
@@ -74,7 +74,12 @@ check('a bootstrap token says who somebody is, signs cluster-info, and goes when
   t.like(reviewed.body.status, { authenticated: true, user: { username: `system:bootstrap:${id}` } });
   const info = () => k.in('kube-public').get('configmap cluster-info');
   await until(info, ({ data }) => data[`jws-kubeconfig-${id}`]);
+  const patch = JSON.stringify({ stringData: expiringIn(3_000) });
+  await k.in('kube-system').ok(['patch', 'secret', `bootstrap-token-${id}`, '-p', patch]);
   await until(info, ({ data }) => data[`jws-kubeconfig-${id}`] === undefined);
-  t.regex(await k.in('kube-system').fails(`get secret bootstrap-token-${id}`), /NotFound/);
+  await until(
+    () => k.in('kube-system').run(`get secret bootstrap-token-${id}`),
+    ({ stderr }) => stderr.includes('NotFound'),
+  );
   t.is(await ask(`${id}.${secret}`), 401);
 });

@@ -30,8 +30,13 @@ check('a CronJob makes a Job at its time, and another when a user asks for it', 
 });
 
 check('a finished Job goes with its pods when its time is over', async (t, { k }) => {
+  // The watch starts first, because the Job may be gone before a later kubectl could see it complete.
+  const watch = k.start('get jobs -w -v=6');
+  t.teardown(() => watch.stop());
+  await watch.prints(/watch=true/);
   await k.apply(aJob('brief', { ttlSecondsAfterFinished: 2 }), aJob('kept'));
-  await k.ok('wait job/brief job/kept --for=condition=Complete --timeout=30s');
+  await watch.prints(/^brief +Complete /m);
+  await watch.prints(/^kept +Complete /m);
   await k.ok('wait job/brief --for=delete --timeout=30s');
   const { items } = await k.get('pods');
   t.deepEqual(

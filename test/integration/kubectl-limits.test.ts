@@ -14,7 +14,12 @@ check('of what many create at once, a quota lets in as much as it has room for',
   await k.ok('wait --for=jsonpath={.status.used.configmaps}=1 quota/small --timeout=30s');
   const writers = ['a', 'b', 'c', 'd', 'e', 'f'].map((writer) => {
     const metadata = (i: number) => ({ name: `${writer}-${i}` });
-    const items = Array.from({ length: 8 }, (_, i) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: metadata(i) }));
+    // More than the quota admits, so that even a writer that is far ahead of the others is refused.
+    const items = Array.from({ length: 12 }, (_, i) => ({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: metadata(i),
+    }));
     return k.run('create -f -', { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
   });
   const said = await Promise.all(writers);

@@ -19,8 +19,14 @@ async function images(k: KubectlSession): Promise<string[]> {
 check('rollout status follows a rollout to its end, and the pods are the new ones', async (t, { k }) => {
   await k.apply(aDeployment('web', { replicas: 4, spec: { minReadySeconds: 1 } }));
   t.regex(await k.ok('rollout status deploy/web --timeout=30s'), /deployment "web" successfully rolled out\n$/);
+  // The rollout is paused until kubectl follows it. Otherwise it could be over before kubectl has started.
+  await k.ok('rollout pause deploy/web');
   t.is(await k.ok('set image deploy/web main=example.test/app:2'), 'deployment.apps/web image updated\n');
-  const second = await k.ok('rollout status deploy/web --timeout=30s');
+  const status = k.start('rollout status deploy/web --timeout=30s');
+  await status.prints(/^Waiting for deployment "web" rollout to finish/m);
+  await k.ok('rollout resume deploy/web');
+  const { code, stdout: second } = await status.ended;
+  t.is(code, 0);
   t.regex(second, /\d out of 4 new replicas have been updated|old replicas are pending termination/);
   t.regex(second, /deployment "web" successfully rolled out\n$/);
   await until(
@@ -164,6 +170,8 @@ check('Recreate ends all old pods before it starts a new one', async (t, { k }) 
   await watch.prints(/app:1/);
   await k.ok('set image deploy/web main=example.test/app:2');
   await k.ok('rollout status deploy/web --timeout=30s');
+  await watch.prints(/^ADDED.*app:2/m);
+  await watch.prints(/(^DELETED.*app:1[^]*?){3}/m);
   const lines = (await watch.stop()).stdout.trim().split('\n');
   const firstAdded = lines.findIndex((line) => /^ADDED.*app:2/.test(line));
   // A pod whose containers have ended may wait for its deletion meanwhile.

@@ -138,6 +138,7 @@ check(
     await k.ok(`create --raw /api/v1/namespaces/${namespace}/pods/foreign/binding -f -`, { input });
     await k.ok('wait --for=condition=Ready pod/foreign --timeout=30s');
     t.is((await k.get('pod foreign')).spec.nodeName, metadata.name);
+    await until(() => k.ok('get events --field-selector involvedObject.name=foreign,reason=Started -o name'), Boolean);
     const told = await k.get('events --field-selector involvedObject.name=foreign');
     const reasons: string[] = told.items.map(({ reason }: { reason: string }) => reason);
     t.true(reasons.includes('Started'));

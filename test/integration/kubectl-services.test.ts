@@ -98,7 +98,10 @@ check(
     await until(readyIps, ({ length }) => length === 0);
     await k.ok('delete service eps');
     await until(slices, ({ length }) => length === 0);
-    t.is(await k.ok('get endpoints -o name'), '');
+    await until(
+      () => k.ok('get endpoints -o name'),
+      (names) => names === '',
+    );
   },
 );
 

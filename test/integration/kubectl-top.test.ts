@@ -20,13 +20,15 @@ check('kubectl top shows pods, their containers and nodes without an add-on', as
     });
   }
   await k.ok('wait pod --all --for=condition=Ready --timeout=30s');
-  const pods = await until(
+  // A busy machine reads counters late, so a single sample can be off.
+  await until(
     () => k.run('top pods --no-headers'),
-    ({ stdout }) => stdout.includes('busy') && stdout.includes('idle'),
+    ({ stdout }) => /^busy +[45]\d\dm +128Mi *$/m.test(stdout) && stdout.includes('idle'),
   );
-  // A busy machine reads counters late, which a window of a second shows.
-  t.regex(pods.stdout, /^busy +[45]\d\dm +128Mi *$/m);
-  t.regex(await k.ok('top pods --containers -l app=busy'), /^busy +main +2\d\dm +64Mi *\nbusy +side +2\d\dm +64Mi *$/m);
+  await until(
+    () => k.ok('top pods --containers -l app=busy'),
+    (rows) => /^busy +main +2\d\dm +64Mi *\nbusy +side +2\d\dm +64Mi *$/m.test(rows),
+  );
   t.regex(await k.ok('top nodes'), /^\S+ +\d+m +\d+% +\d+Mi +\d+% *$/m);
   const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${namespace}/pods`;
   const { items } = JSON.parse(await k.ok(`get --raw ${path}?labelSelector=app%3Dbusy`));

@@ -197,6 +197,16 @@ check('patch in all three types changes what it names, and says when it changed 
   );
   t.deepEqual(tolerations, [{ key: 'b', operator: 'Exists' }]);
   t.deepEqual([metadata.labels.tier, metadata.annotations['x/y'], spec.replicas], ['front', 'z', 2]);
+  // kubectl compares the object before and after its patch, so the status must have stopped changing.
+  await k.ok('rollout status deploy/web --timeout=30s');
+  await until(
+    () => k.get('pods -l app=web'),
+    ({ items }) => items.length === 2,
+  );
+  await until(
+    () => k.get('deploy web'),
+    ({ status }) => !status.terminatingReplicas,
+  );
   t.is(
     await k.ok(['patch', 'deploy', 'web', '--type=merge', '-p', JSON.stringify(merge)]),
     'deployment.apps/web patched (no change)\n',

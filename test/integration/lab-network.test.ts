@@ -121,7 +121,8 @@ inLab(`a Service leads to pods of all machines, by its name and by the port of e
   const { clusterIPs } = (await k.get('service web')).spec;
   for (const pod of pods) {
     for (const host of ['web.default', ...clusterIPs.map(inUrl)]) {
-      const seen = await pages(pod, Array(20).fill(`http://${host}/`));
+      // Each connection picks a pod at random. 50 of them miss one of three in less than one run of 10^8.
+      const seen = await pages(pod, Array(50).fill(`http://${host}/`));
       t.deepEqual([...new Set(seen)].sort(), names().sort(), `${pod.spec.nodeName} to ${host}`);
     }
     for (const name of await pages(

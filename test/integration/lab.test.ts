@@ -81,8 +81,12 @@ inLab(`pods of two machines, which have addresses of their own, reach each other
   // biome-ignore lint/suspicious/noExplicitAny: objects as kubectl prints them
   t.deepEqual(pods.map(({ spec }: any) => spec.nodeName).sort(), ['machine-1', 'machine-2']);
   for (const [one, other] of [pods, pods.toReversed()]) {
-    const answer = await k.ok(`exec ${one.metadata.name} -- wget -qO- http://${other.status.podIP}:8080/`);
-    t.is(answer.trim(), other.metadata.name);
+    // The pod is Ready before its server listens.
+    const { stdout } = await until(
+      () => k.run(`exec ${one.metadata.name} -- timeout 5 wget -qO- http://${other.status.podIP}:8080/`),
+      ({ code }) => code === 0,
+    );
+    t.is(stdout.trim(), other.metadata.name);
   }
   t.deepEqual(interfacesIn(k.entering), interfacesIn(['unshare', '--net']), 'the lab adds no interface to its host');
 });

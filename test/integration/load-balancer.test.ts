@@ -50,6 +50,7 @@ async function fromOutside(address: string, port: number): Promise<string> {
 check('a load balancer has the address of the machine, and answers there to everybody', async (t, { k }) => {
   await k.apply(aDeployment('web', serve), balanced('web', 18_080), aPod('client', serve));
   await k.apply(balanced('ranged', 18_081, { loadBalancerSourceRanges: ['192.0.2.0/24'] }));
+  await k.ok('rollout status deploy/web --timeout=60s');
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
   const address = await addressOf(k, 'web');
   t.is((await k.get('nodes')).items[0].status.addresses[0].address, address);
@@ -100,6 +101,7 @@ check('troupe network lists where a Service leads, and trace says why a pod does
     balanced('web', 18_110),
     balanced('wrong', 18_111, { selector: { app: 'wep' } }),
   );
+  await k.ok('rollout status deploy/web --timeout=60s');
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
   const address = await addressOf(k, 'web');
   const row = new RegExp(`${namespace}/web +loadBalancer +${address}:18110/TCP +10[.\\d]+:8080, 10[.\\d]+:8080`);

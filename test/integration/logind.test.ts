@@ -36,7 +36,7 @@ test.serial('the shutdown is heard of while the lock is held, and the lock ends 
 
   const lock = logind.take();
   const pause = () => new Promise((resolve) => setTimeout(resolve, 20));
-  while (!existsSync(file('held'))) await pause();
+  while (!existsSync(file('held')) || readFileSync(file('held')).length === 0) await pause();
   t.regex(readFileSync(file('held'), 'utf8'), /--what=shutdown --mode=delay/);
   writeFileSync(file('down'), '');
   await lock.begins;

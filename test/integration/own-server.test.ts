@@ -4,6 +4,7 @@ import { Resolver } from 'node:dns/promises';
 import { OwnServer } from '../../node-agent/dns/own-server.js';
 import { until } from '../harness/kubectl-session.js';
 import { findSkipReason } from '../harness/on-cluster.js';
+import { waitFor } from '../harness/deadlines.js';
 
 const why = process.getuid?.() === 0 ? await findSkipReason({ runtime: 'docker' }) : 'only root adds addresses';
 const check = why ? test.skip : test;
@@ -25,6 +26,7 @@ check(`a predecessor that stops takes no address from its successor${why ? ` (sk
     await gone;
     const before = asked;
     await client.resolve4('web.example').catch(() => undefined);
+    await waitFor(() => asked > before, `the query of turn ${turn}`);
     t.is(asked, before + 1, `turn ${turn}`);
   }
   await held!.stop();

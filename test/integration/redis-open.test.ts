@@ -55,7 +55,7 @@ real('a read-only replica is refused, and the master is asked for', async (t) =>
 real('a promoted replica is not taken before its data are on its own disk', async (t) => {
   const master = await startRedis(t);
   await master.control.mset(Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`key-${i}`, 'value'])));
-  const replica = await startRedis(t, { replicaOf: master, settings: { 'rdb-key-save-delay': '20000' } });
+  const replica = await startRedis(t, { replicaOf: master, settings: { 'rdb-key-save-delay': '60000' } });
   while (!/master_link_status:up/.test(await replica.control.info())) await pause(20);
   await replica.control.call('REPLICAOF', 'NO', 'ONE');
   const early = await refused(t, replica.url, {}, /still writing its append-only file/);

@@ -54,10 +54,12 @@ const dialled = (host: string, port: number): Promise<string> =>
     socket.on('data', (name) => resolve(name.toString().trim()));
     socket.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code ?? ''));
     socket.on('timeout', () => resolve('silence'));
+    socket.on('close', () => resolve('closed'));
   });
 
 check('a Service leads another pod, the machine and a pod of its own to both pods', async (t, { k }) => {
   await k.apply(aDeployment('web', serve), aService('web'), aPod('client', idle));
+  await k.ok('rollout status deploy/web --timeout=60s');
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
   const pods = (await k.get('pod -l app=web')).items.map(
     ({ metadata }: { metadata: { name: string } }) => metadata.name,

@@ -59,6 +59,7 @@ spec:
     const imageOf = async () =>
       JSON.parse((await k(`get ${at} -o json`)).stdout).spec.template.spec.containers[0].image as string;
     await k('apply -f -', manifest('app:1', 'first'));
+    await k(`rollout status ${at}`);
     t.regex((await k(`rollout undo ${at}`)).stderr, /^error: no last revision to roll back to\n$/);
     await k('apply -f -', manifest('app:2', 'second'));
     await k(`rollout status ${at}`);
