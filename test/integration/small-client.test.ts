@@ -186,6 +186,6 @@ test.serial('every refusal is one line, and the exit code says so', async (t) =>
   );
   t.is(
     await refused(`get pods --kubeconfig ${gone}`),
-    'error: nothing answers at https://127.0.0.1:1: is Troupe running? (`npm start`)\n',
+    'error: failed to connect to https://127.0.0.1:1: is Troupe running? (`npm start`)\n',
   );
 });
