@@ -38,7 +38,7 @@ interface OptionalPlugin {
   readonly configured: (configuration: unknown, reviewsBy: Reviews) => Make;
 }
 
-const plain = (plugin: AdmissionPlugin, before: string): OptionalPlugin => ({
+const simplePlugin = (plugin: AdmissionPlugin, before: string): OptionalPlugin => ({
   name: plugin.name,
   before,
   configured: () => () => plugin,
@@ -46,8 +46,8 @@ const plain = (plugin: AdmissionPlugin, before: string): OptionalPlugin => ({
 
 /** In Kubernetes' order. */
 const OPTIONAL: readonly OptionalPlugin[] = [
-  plain(limitPodHardAntiAffinityTopology, 'LimitRanger'),
-  plain(alwaysPullImages, 'PodSecurity'),
+  simplePlugin(limitPodHardAntiAffinityTopology, 'LimitRanger'),
+  simplePlugin(alwaysPullImages, 'PodSecurity'),
   {
     name: 'ImagePolicyWebhook',
     before: 'PodSecurity',
@@ -81,7 +81,7 @@ const OPTIONAL: readonly OptionalPlugin[] = [
       return ({ clock }) => eventRateLimit(limits, clock);
     },
   },
-  plain(extendedResourceToleration, 'DefaultStorageClass'),
+  simplePlugin(extendedResourceToleration, 'DefaultStorageClass'),
   {
     name: 'OwnerReferencesPermissionEnforcement',
     before: 'PersistentVolumeClaimResize',
@@ -90,7 +90,7 @@ const OPTIONAL: readonly OptionalPlugin[] = [
       ({ kinds, rights }) =>
         ownerReferencesPermissionEnforcement(kinds, rights),
   },
-  plain(denyServiceExternalIps, 'PodTopologyLabels'),
+  simplePlugin(denyServiceExternalIps, 'PodTopologyLabels'),
 ];
 
 const AUTO_PROVISION = 'NamespaceAutoProvision';
@@ -150,7 +150,7 @@ export interface PluginOptions {
 }
 
 /** Prefixes an AdmissionSettingsError with the plugin's name. */
-function about<T>(name: string, read: () => T): T {
+function withPluginName<T>(name: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -161,12 +161,14 @@ function about<T>(name: string, read: () => T): T {
 /** The plugin names must already be validated. Throws AdmissionSettingsError. */
 export function plugInChoice({ enabled, disabled, configurationOf, reviewsBy }: PluginOptions): PluginSelection {
   const chosen = OPTIONAL.filter(({ name }) => enabled.includes(name)).map(({ name, before, configured }) => {
-    return { before, make: about(name, () => configured(configurationOf(name), reviewsBy)) };
+    return { before, make: withPluginName(name, () => configured(configurationOf(name), reviewsBy)) };
   });
   const [security, quota] = [configurationOf('PodSecurity'), configurationOf('ResourceQuota')];
   return {
-    podSecurity: security === undefined ? undefined : about('PodSecurity', () => parsePodSecuritySettings(security)),
-    limitedResources: quota === undefined ? undefined : about('ResourceQuota', () => parseLimitedResources(quota)),
+    podSecurity:
+      security === undefined ? undefined : withPluginName('PodSecurity', () => parsePodSecuritySettings(security)),
+    limitedResources:
+      quota === undefined ? undefined : withPluginName('ResourceQuota', () => parseLimitedResources(quota)),
     provideNamespace: enabled.includes(AUTO_PROVISION) ? provideNamespace : undefined,
     arranged: (byDefault, deps) =>
       byDefault.flatMap((plugin) => [

@@ -199,10 +199,10 @@ export class NatsBus implements Bus {
   }
 }
 
-function combine(one: Subscription, other: Subscription): Subscription {
+function combine(first: Subscription, other: Subscription): Subscription {
   return {
     end: () => {
-      one.end();
+      first.end();
       other.end();
     },
     isRefused: () => other.isRefused?.() ?? false,

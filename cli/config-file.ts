@@ -25,7 +25,7 @@ interface Entry {
 /** Returns the program's arguments with the file's flags added. Throws one line if the file is invalid. */
 export function expandConfigFile(program: Command, words: readonly string[]): readonly string[] {
   const isNamed = !words[0]?.startsWith('-');
-  const command = program.commands.find((one) => one.name() === (isNamed ? words[0] : 'up'));
+  const command = program.commands.find((candidate) => candidate.name() === (isNamed ? words[0] : 'up'));
   if (!command || !findOption(command, '--config') || words.includes('--help') || words.includes('-h')) return words;
   const args = words.slice(isNamed ? 1 : 0);
   const given = givenFlags(command, args);
@@ -108,7 +108,9 @@ function optionForKey(command: Command, key: string): Option {
   const option = findOption(command, `--${key}`);
   if (option && isRefused(option)) throw new Error(`does not apply here: ${excludedFlags[option.long!]}`);
   if (option) return option;
-  const keys = command.options.filter((one) => !isRefused(one) && one.long !== '--config').map((one) => one.name());
+  const keys = command.options
+    .filter((candidate) => !isRefused(candidate) && candidate.long !== '--config')
+    .map((candidate) => candidate.name());
   const nearest = nearestWord(key.replace(/^-+/, ''), keys);
   const help = commandLine(command.name(), ['--help']);
   throw new Error(`unknown key; ${nearest ? `did you mean "${nearest}"?` : `\`${help}\` lists the flags`}`);

@@ -33,7 +33,7 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
 };
 
 const HEADINGS = [...Object.keys(COMMAND_GROUPS), ...Object.keys(FLAG_GROUPS)];
-const plain = Help.prototype;
+const defaultHelp = Help.prototype;
 
 /** Call before adding subcommands, which inherit the layout. */
 export function withHelpLayout(program: Command): Command {
@@ -43,18 +43,18 @@ export function withHelpLayout(program: Command): Command {
     .configureOutput({ getOutHelpWidth: () => widthOf(process.stdout), getErrHelpWidth: () => widthOf(process.stderr) })
     .configureHelp({
       longestOptionTermLength: (command, help) =>
-        Math.min(FLAG_WIDTH_MAX, plain.longestOptionTermLength.call(help, command, help)),
+        Math.min(FLAG_WIDTH_MAX, defaultHelp.longestOptionTermLength.call(help, command, help)),
       formatItem(term, width, description, help) {
-        const item = (text: string) => plain.formatItem.call(help, text, width, description, help);
+        const item = (text: string) => defaultHelp.formatItem.call(help, text, width, description, help);
         return term.length > width && description ? `  ${term}\n${item('')}` : item(term);
       },
       boxWrap(text, width) {
         // A comma-separated value that is wider than the column is broken after its commas.
         const broken = text.replace(/\S+/g, (word) => (word.length > width ? word.replaceAll(',', ',\n') : word));
-        return plain.boxWrap.call(this, broken, width);
+        return defaultHelp.boxWrap.call(this, broken, width);
       },
       groupItems(all, visible, headingOf) {
-        const groups = [...plain.groupItems(all, visible, headingOf)];
+        const groups = [...defaultHelp.groupItems(all, visible, headingOf)];
         return new Map(groups.toSorted(([a], [b]) => HEADINGS.indexOf(a) - HEADINGS.indexOf(b)));
       },
     });

@@ -91,7 +91,7 @@ export class ClusterClient {
   open(method: string, where: string, call: Call = {}, timeoutMs = 0): Promise<IncomingMessage> {
     const url = new URL(this.server + where);
     for (const [name, value] of Object.entries(call.query ?? {})) {
-      for (const one of value === undefined ? [] : [value].flat()) url.searchParams.append(name, one);
+      for (const item of value === undefined ? [] : [value].flat()) url.searchParams.append(name, item);
     }
     const body = call.body === undefined ? undefined : JSON.stringify(call.body);
     const headers: OutgoingHttpHeaders = {

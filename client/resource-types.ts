@@ -37,14 +37,14 @@ interface DiscoveredResource {
   readonly verbs: readonly string[];
 }
 
-const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+const aggregatedMediaType = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 
 export class ResourceTypes {
   private constructor(readonly all: readonly ResourceType[]) {}
 
   static async of(client: ClusterClient): Promise<ResourceTypes> {
     const answers = await Promise.all(
-      ['/api', '/apis'].map((where) => client.json<Discovered>('GET', where, { accept: aggregated })),
+      ['/api', '/apis'].map((where) => client.json<Discovered>('GET', where, { accept: aggregatedMediaType })),
     );
     return new ResourceTypes(answers.flatMap(({ items }) => items.flatMap(typesOf)));
   }

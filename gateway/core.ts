@@ -61,9 +61,9 @@ export class ApiServer implements RequestHandler {
       const renewal = accessLease && !isPublic(request.method, path) ? accessLease.held() : undefined;
       if (renewal) await renewal;
       const remote = this.aggregator?.apiOf(request.target);
-      if (remote) return leave(visit, await this.#proxy(remote, request, startedMs, visit));
+      if (remote) return releaseTicket(visit, await this.#proxy(remote, request, startedMs, visit));
       const resource = parseResourcePath(path);
-      if (!resource) return leave(visit, await this.#handleOther(request, path, query, visit));
+      if (!resource) return releaseTicket(visit, await this.#handleOther(request, path, query, visit));
       const found = this.#route(request, resource, query, warnings, visit);
       const routed = found instanceof Promise ? await found : found;
       label = routed.action.name;
@@ -73,11 +73,11 @@ export class ApiServer implements RequestHandler {
       const answer = routed.action.run(routed.call);
       const response = withWarnings(answer instanceof Promise ? await answer : answer, warnings);
       this.#observe(label, type, response.status, startedMs);
-      return leave(visit, response);
+      return releaseTicket(visit, response);
     } catch (error) {
       const response = withWarnings(await encodeErrorResponse(this.#noted(error, request), request), warnings);
       this.#observe(label, type, response.status, startedMs);
-      return leave(visit, response);
+      return releaseTicket(visit, response);
     }
   }
 
@@ -140,7 +140,7 @@ export class ApiServer implements RequestHandler {
     }
     const response = await this.discovery.path(request, path, new Query(query));
     if (!response) throw new NoPageError();
-    return path.startsWith('/openapi') ? response : asRead(response, request, query);
+    return path.startsWith('/openapi') ? response : indentIfPretty(response, request, query);
   }
 
   #route(
@@ -211,7 +211,9 @@ export class ApiServer implements RequestHandler {
   }
 
   #isBuiltIn({ group, version }: ResourcePath): boolean {
-    const served = this.parts.catalog.groupVersions.find((one) => one.group === group && one.version === version);
+    const served = this.parts.catalog.groupVersions.find(
+      (candidate) => candidate.group === group && candidate.version === version,
+    );
     return served?.kinds.some(({ custom }) => custom === undefined) ?? false;
   }
 
@@ -220,10 +222,10 @@ export class ApiServer implements RequestHandler {
   }
 }
 
-const leave = (visit: FlowTicket | undefined, response: ApiResponse) => visit?.leave(response) ?? response;
+const releaseTicket = (visit: FlowTicket | undefined, response: ApiResponse) => visit?.leave(response) ?? response;
 
 /** Indents a JSON response if the client wants pretty output. */
-function asRead(response: ApiResponse, request: ApiRequest, query: string): ApiResponse {
+function indentIfPretty(response: ApiResponse, request: ApiRequest, query: string): ApiResponse {
   if (response.run || response.status !== 200 || response.headers['content-type'] !== JSON_TYPE) return response;
   if (!wantsPretty(request, new Query(query).get('pretty'))) return response;
   const text = Buffer.concat([response.body].flat() as Uint8Array[]).toString();

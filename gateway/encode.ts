@@ -4,7 +4,7 @@ import type { ApiRequest, BodyResponse, ResponseHeaders } from './api-request.js
 import { type Negotiated, negotiate } from './negotiation.js';
 import { bytesResponse, errorResponse, JSON_TYPE } from './respond.js';
 
-function joined(body: Uint8Array | readonly Uint8Array[]): Buffer {
+function toBuffer(body: Uint8Array | readonly Uint8Array[]): Buffer {
   return body instanceof Uint8Array
     ? Buffer.from(body.buffer, body.byteOffset, body.byteLength)
     : Buffer.concat(body as Uint8Array[]);
@@ -29,7 +29,7 @@ async function humanReadable(
   negotiated: Negotiated,
   headers?: ResponseHeaders,
 ): Promise<BodyResponse> {
-  const { value } = parseJson(joined(json));
+  const { value } = parseJson(toBuffer(json));
   if (negotiated.encoding === 'yaml') {
     const { yamlText } = await import('../schemas/openapi/yaml-text.js');
     return bytesResponse(status, Buffer.from(yamlText(value)), 'application/yaml', headers);

@@ -7,7 +7,7 @@ import { escapeError, unescapeText } from '../schemas/go/url-escapes.js';
 const INTEGER_MAX = 999_999_999_999_999;
 const EMPTY: ReadonlyMap<string, string> = new Map();
 
-function decoded(text: string): string {
+function decodeComponent(text: string): string {
   if (!text.includes('%') && !text.includes('+')) return text;
   // Go skips such a parameter. Skipping a selector would widen the request, so it is rejected instead.
   if (escapeError(text)) throw new BadRequestError(`invalid URL escape ${JSON.stringify(text)}`);
@@ -34,8 +34,8 @@ export class Query {
     for (const pair of text.split('&')) {
       if (pair === '') continue;
       const equals = pair.indexOf('=');
-      if (equals < 0) yield [decoded(pair), ''];
-      else yield [decoded(pair.slice(0, equals)), decoded(pair.slice(equals + 1))];
+      if (equals < 0) yield [decodeComponent(pair), ''];
+      else yield [decodeComponent(pair.slice(0, equals)), decodeComponent(pair.slice(equals + 1))];
     }
   }
 

@@ -9,11 +9,11 @@ const TEXT_MAX = 256;
 /** Removes duplicates and preserves the order. */
 export function withWarnings<R extends ApiResponse>(response: R, warnings: readonly string[]): R {
   if (warnings.length === 0) return response;
-  const warning = shortened([...new Set(warnings)]).map((text) => `299 - ${quotedString(text)}`);
+  const warning = truncateWarnings([...new Set(warnings)]).map((text) => `299 - ${quotedString(text)}`);
   return { ...response, headers: { ...response.headers, warning } };
 }
 
-function shortened(texts: readonly string[]): readonly string[] {
+function truncateWarnings(texts: readonly string[]): readonly string[] {
   if (texts.reduce((sum, { length }) => sum + length, 0) <= TOTAL_MAX) return texts;
   let total = 0;
   return texts.flatMap((text) => {

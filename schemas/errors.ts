@@ -65,7 +65,7 @@ export class StatusError extends Error {
   }
 }
 
-const qualified = ({ resource, group }: ErrorSubject) => (group ? `${resource}.${group}` : resource);
+const qualifiedResource = ({ resource, group }: ErrorSubject) => (group ? `${resource}.${group}` : resource);
 const subjectDetails = ({ name, group, resource }: ErrorSubject): StatusDetails => ({
   ...(name ? { name } : {}),
   ...(group ? { group } : {}),
@@ -88,7 +88,7 @@ export class ForbiddenError extends StatusError {
   constructor(about: ErrorSubject, reason: string, causes?: StatusCause[]) {
     // Non-resource URLs have no resource, and list and create requests have no name.
     const name = about.name ? ` ${JSON.stringify(about.name)}` : '';
-    super(403, 'Forbidden', `${about.resource ? `${qualified(about)}${name} is ` : ''}forbidden: ${reason}`, {
+    super(403, 'Forbidden', `${about.resource ? `${qualifiedResource(about)}${name} is ` : ''}forbidden: ${reason}`, {
       ...subjectDetails(about),
       ...(causes ? { causes } : {}),
     });
@@ -97,7 +97,12 @@ export class ForbiddenError extends StatusError {
 
 export class NotFoundError extends StatusError {
   constructor(about: ErrorSubject) {
-    super(404, 'NotFound', `${qualified(about)} ${JSON.stringify(about.name)} not found`, subjectDetails(about));
+    super(
+      404,
+      'NotFound',
+      `${qualifiedResource(about)} ${JSON.stringify(about.name)} not found`,
+      subjectDetails(about),
+    );
   }
 }
 
@@ -106,7 +111,7 @@ export class AlreadyExistsError extends StatusError {
     super(
       409,
       'AlreadyExists',
-      `${qualified(about)} ${JSON.stringify(about.name)} already exists`,
+      `${qualifiedResource(about)} ${JSON.stringify(about.name)} already exists`,
       subjectDetails(about),
     );
   }
@@ -128,7 +133,7 @@ export class ConflictError extends StatusError {
     super(
       409,
       'Conflict',
-      `Operation cannot be fulfilled on ${qualified(about)} ${JSON.stringify(about.name)}: ${reason}`,
+      `Operation cannot be fulfilled on ${qualifiedResource(about)} ${JSON.stringify(about.name)}: ${reason}`,
       subjectDetails(about),
     );
   }

@@ -16,7 +16,7 @@ export function mergeNode(existing: Node, registered: Node): Node | undefined {
   const otherLabels = Object.entries(existing.metadata.labels ?? {}).filter(([key]) => !former.has(key));
   const labels = { ...Object.fromEntries(otherLabels), ...registered.metadata.labels };
   const annotations = { ...otherAnnotations, ...registered.metadata.annotations };
-  if (same(labels, existing.metadata.labels ?? {}) && same(annotations, existing.metadata.annotations ?? {}))
+  if (areEqual(labels, existing.metadata.labels ?? {}) && areEqual(annotations, existing.metadata.annotations ?? {}))
     return undefined;
   const { annotations: _, ...rest } = existing.metadata;
   const metadata = { ...rest, labels, ...(Object.keys(annotations).length > 0 ? { annotations } : {}) };
@@ -62,7 +62,7 @@ export function needsStatusRefresh({ status }: Node): boolean {
 const differ = (some: NonNullable<Resources>, others: NonNullable<Resources>): boolean =>
   Object.keys(some).some((name) => some[name] !== others[name] && isExtendedResource(name));
 
-function same(a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean {
+function areEqual(a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean {
   const keys = Object.keys(a);
   return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key]);
 }

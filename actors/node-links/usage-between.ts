@@ -50,7 +50,7 @@ function podBetween(
   for (const totals of now) {
     const { name } = totals;
     const average = averageOf(
-      before.find((one) => one.name === name),
+      before.find((candidate) => candidate.name === name),
       totals,
       fromMs,
       timeMs,

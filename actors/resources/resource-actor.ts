@@ -56,7 +56,7 @@ import { completesDeletion, applyReplace, patchedObject, type Change } from './u
 const closedDefinition = 'closed/definition/';
 const NOTHING = new Uint8Array();
 
-function aboutOf({ definition, key }: ResourceContext): ErrorSubject {
+function errorSubjectOf({ definition, key }: ResourceContext): ErrorSubject {
   return { group: definition.group, resource: definition.plural, name: key.slice(key.indexOf('/') + 1) };
 }
 
@@ -90,12 +90,12 @@ export class ResourceActor implements ResourceBehaviour {
   }
 
   guardError(guard: Guard, context: ResourceContext): StatusError {
-    if (isReservationGuard(guard)) return new ConflictError(aboutOf(context), RESERVATION_LOST);
-    if (guard.name.startsWith(closedDefinition)) return definitionTerminating(aboutOf(context));
+    if (isReservationGuard(guard)) return new ConflictError(errorSubjectOf(context), RESERVATION_LOST);
+    if (guard.name.startsWith(closedDefinition)) return definitionTerminating(errorSubjectOf(context));
     if (guard.name.startsWith('closed/')) {
       const namespace = context.key.slice(0, context.key.indexOf('/'));
       const reason = `unable to create new content in namespace ${namespace} because it is being terminated`;
-      return new ForbiddenError(aboutOf(context), reason, [
+      return new ForbiddenError(errorSubjectOf(context), reason, [
         {
           reason: 'NamespaceTerminating',
           message: `namespace ${namespace} is being terminated`,
@@ -131,7 +131,7 @@ export class ResourceActor implements ResourceBehaviour {
       : newObject(message.object, definition, this.#rules(context), message.settled);
     if (current) {
       await context.check();
-      throw new AlreadyExistsError(aboutOf(context));
+      throw new AlreadyExistsError(errorSubjectOf(context));
     }
     if (isUnallocated) return unsettled(object, '');
     const managers =
@@ -164,7 +164,7 @@ export class ResourceActor implements ResourceBehaviour {
     const { definition } = context;
     const { patchType } = message;
     const managers = readManagedFields(existing.bytes);
-    const [about, rules] = [aboutOf(context), this.#rules(context)];
+    const [about, rules] = [errorSubjectOf(context), this.#rules(context)];
     const change =
       patchType === 'apply'
         ? appliedObject(message, existing.object, managers, definition, about, rules)
@@ -194,7 +194,7 @@ export class ResourceActor implements ResourceBehaviour {
 
   async #bind(message: Bind, context: ResourceContext): Promise<Written> {
     const existing = await this.#existing(context);
-    const next = bindPod(existing.object, message, aboutOf(context), this.clock.now());
+    const next = bindPod(existing.object, message, errorSubjectOf(context), this.clock.now());
     if (next === existing.object) {
       await context.check();
       return written('unchanged', existing, [], message);
@@ -240,7 +240,7 @@ export class ResourceActor implements ResourceBehaviour {
   async #existing(context: ResourceContext): Promise<ObjectVersion> {
     if (context.current) return context.current;
     await context.check();
-    throw new NotFoundError(aboutOf(context));
+    throw new NotFoundError(errorSubjectOf(context));
   }
 
   async #require(
@@ -248,7 +248,7 @@ export class ResourceActor implements ResourceBehaviour {
     context: ResourceContext,
     check = checkPreconditions,
   ): Promise<void> {
-    const conflict = check(preconditions, context.current!, aboutOf(context));
+    const conflict = check(preconditions, context.current!, errorSubjectOf(context));
     if (!conflict) return;
     await context.check();
     throw conflict;

@@ -95,7 +95,12 @@ export function changeTo(
 ): Change {
   const isScale = message.target === 'scale';
   const schema = isScale ? scaleSchema : definition.schema;
-  const { object: patched, warnings } = pruned(merged, schema, isScale ? undefined : definition.custom, message);
+  const { object: patched, warnings } = pruneUnknownFields(
+    merged,
+    schema,
+    isScale ? undefined : definition.custom,
+    message,
+  );
   const { resourceVersion } = patched.metadata ?? {};
   if (resourceVersion && resourceVersion !== previous.metadata.resourceVersion) {
     throw checkPreconditions({ resourceVersion }, { ...previous.metadata, uid: '' }, about);
@@ -146,7 +151,7 @@ export function completesDeletion(object: KubeObject, definition: KindDefinition
  * Drops unknown fields. Throws InvalidError on the field `patch`, as Kubernetes does for any patch whose result cannot
  * be decoded.
  */
-function pruned(
+function pruneUnknownFields(
   merged: KubeObject,
   schema: string,
   custom: CustomStructure | undefined,

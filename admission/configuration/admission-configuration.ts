@@ -24,14 +24,14 @@ export function parseAdmissionConfiguration(document: unknown): readonly PluginC
     throw new AdmissionSettingsError(
       'expected "apiVersion: apiserver.config.k8s.io/v1" and "kind: AdmissionConfiguration"',
     );
-  const all = reader.list(fields['plugins'], 'plugins').map((one, i) => {
+  const all = reader.list(fields['plugins'], 'plugins').map((entry, i) => {
     const path = `plugins[${i}]`;
-    const { name, path: file, configuration } = reader.fields(one, path, ['name', 'path', 'configuration']);
+    const { name, path: file, configuration } = reader.fields(entry, path, ['name', 'path', 'configuration']);
     if (!name) reader.reject(required(`${path}.name`));
     return { name: reader.text(name, `${path}.name`), path: reader.text(file, `${path}.path`), configuration };
   });
   for (const [i, { name }] of all.entries())
-    if (all.findIndex((one) => one.name === name) < i) reader.reject(duplicate(`plugins[${i}].name`, name));
+    if (all.findIndex((entry) => entry.name === name) < i) reader.reject(duplicate(`plugins[${i}].name`, name));
   throwIfInvalid(reader);
   return all;
 }

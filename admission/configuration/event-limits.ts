@@ -21,9 +21,9 @@ export function parseEventLimits(document: unknown): readonly EventLimit[] {
   const reader = new FieldReader();
   const listed = reader.list(readPluginFields(reader, document, DOCUMENT, ['limits'])['limits'], 'limits');
   if (listed.length === 0) reader.reject(invalid('limits', null, 'must not be empty'));
-  const limits = listed.flatMap((one, i) => {
+  const limits = listed.flatMap((entry, i) => {
     const path = `limits[${i}]`;
-    const fields = reader.fields(one, path, ['type', 'qps', 'burst', 'cacheSize']);
+    const fields = reader.fields(entry, path, ['type', 'qps', 'burst', 'cacheSize']);
     const number = (name: string) => reader.wholeNumber(fields[name], `${path}.${name}`);
     const type = eventLimitTypes.find((known) => known === fields['type']);
     const [perSecond, burst, keys] = [number('qps'), number('burst'), number('cacheSize')];

@@ -22,9 +22,9 @@ export function parseLimitedResources(document: unknown): readonly LimitedResour
     readPluginFields(reader, document, form, ['limitedResources'])['limitedResources'],
     'limitedResources',
   );
-  const limited = listed.map((one, i): LimitedResource => {
+  const limited = listed.map((entry, i): LimitedResource => {
     const path = `limitedResources[${i}]`;
-    const fields = reader.fields(one, path, ['apiGroup', 'resource', 'matchContains', 'matchScopes']);
+    const fields = reader.fields(entry, path, ['apiGroup', 'resource', 'matchContains', 'matchScopes']);
     const [group, resource] = [
       reader.text(fields['apiGroup'], `${path}.apiGroup`),
       reader.text(fields['resource'], `${path}.resource`),

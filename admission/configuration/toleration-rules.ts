@@ -16,9 +16,9 @@ export function parseTolerationRules(document: unknown): TolerationRules {
   const reader = new FieldReader();
   const fields = readPluginFields(reader, document, DOCUMENT, ['default', 'whitelist']);
   const read = (name: string) =>
-    reader.list(fields[name], name).map((one, i): Toleration => {
+    reader.list(fields[name], name).map((entry, i): Toleration => {
       const path = `${name}[${i}]`;
-      const { tolerationSeconds, ...texts } = reader.fields(one, path, [
+      const { tolerationSeconds, ...texts } = reader.fields(entry, path, [
         'key',
         'operator',
         'value',

@@ -15,7 +15,7 @@ class Unanswered {
 /** Caches the decisions for one write. Keyed by its options, which are the same object in all stages and attempts. */
 const answers = new WeakMap<WriteOptions, Map<string, AccessAnswer>>();
 
-const failed = (error: unknown): AccessAnswer => ({ allowed: false, reason: '', error: (error as Error).message });
+const errorAnswer = (error: unknown): AccessAnswer => ({ allowed: false, reason: '', error: (error as Error).message });
 
 export function authorizerFor(request: AdmissionRequest, authorizer: AdmissionAuthorizer): Authorizer {
   const { originator, options, definition, subresource } = request;
@@ -39,9 +39,9 @@ export function authorizerFor(request: AdmissionRequest, authorizer: AdmissionAu
 function authorize(authorizer: AdmissionAuthorizer, question: AccessQuestion): AccessAnswer | Promise<AccessAnswer> {
   try {
     const answer = authorizer.authorize(question);
-    return answer instanceof Promise ? answer.catch(failed) : answer;
+    return answer instanceof Promise ? answer.catch(errorAnswer) : answer;
   } catch (error) {
-    return failed(error);
+    return errorAnswer(error);
   }
 }
 

@@ -61,8 +61,8 @@ export class Evaluation {
     const values = Array.from(known.keys(), (name) => this.#values.get(name));
     const limit = Math.min(CALL_COST_MAX, Math.max(0, this.budget));
     const result = expression.evaluate(values, limit);
-    const isOver = 'failure' in result && result.isOverBudget;
-    this.budget -= isOver ? Math.max(result.cost, limit + 1) : result.cost;
+    const isOverBudget = 'failure' in result && result.isOverBudget;
+    this.budget -= isOverBudget ? Math.max(result.cost, limit + 1) : result.cost;
     return result;
   }
 

@@ -20,7 +20,8 @@ export function matchesSelectors(
   known: ObjectLookup,
 ): boolean | Promise<boolean> {
   const { object, oldObject } = request;
-  const hasLabels = (one: typeof object) => one !== undefined && matchesSelector(objectSelector, one.metadata?.labels);
+  const hasLabels = (candidate: typeof object) =>
+    candidate !== undefined && matchesSelector(objectSelector, candidate.metadata?.labels);
   if (!isEmpty(objectSelector) && !hasLabels(object) && !hasLabels(oldObject)) return false;
   if (isEmpty(namespaceSelector) || isOutsideNamespaces(request)) return true;
   return andThen(namespaceLabels(request, known), (labels) => matchesSelector(namespaceSelector, labels));

@@ -38,13 +38,13 @@ function optionsOf({ operation, options, dryRun }: AdmissionRequest): Readonly<R
   const { fieldManager, fieldValidation, force, gracePeriodSeconds, propagationPolicy, preconditions } = options;
   const own =
     operation === 'DELETE'
-      ? { gracePeriodSeconds, propagationPolicy, preconditions: given(preconditions) }
+      ? { gracePeriodSeconds, propagationPolicy, preconditions: definedFields(preconditions) }
       : { fieldManager, fieldValidation, force };
-  return { kind, apiVersion: 'meta.k8s.io/v1', ...(dryRun && { dryRun: ['All'] }), ...given(own) };
+  return { kind, apiVersion: 'meta.k8s.io/v1', ...(dryRun && { dryRun: ['All'] }), ...definedFields(own) };
 }
 
 /** Drops undefined fields. Returns undefined if none remain. */
-function given(fields: object = {}): Readonly<Record<string, unknown>> | undefined {
+function definedFields(fields: object = {}): Readonly<Record<string, unknown>> | undefined {
   const all = Object.entries(fields).filter(([, value]) => value !== undefined);
   return all.length > 0 ? Object.fromEntries(all) : undefined;
 }

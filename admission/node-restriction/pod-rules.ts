@@ -30,13 +30,13 @@ async function checkMirrorPod({ request, node, known }: NodeWrite): Promise<stri
   const { annotations, ownerReferences: owners = [] } = pod.metadata;
   if (annotations?.[MIRROR] === undefined)
     return `pod does not have "${MIRROR}" annotation, node "${node}" can only create mirror pods`;
-  const may = `node "${node}" can only create pods with`;
-  if (nodeOf(pod) !== node) return `${may} spec.nodeName set to itself`;
+  const prefix = `node "${node}" can only create pods with`;
+  if (nodeOf(pod) !== node) return `${prefix} spec.nodeName set to itself`;
   const [owner, ...others] = owners;
-  if (others.length > 0) return `${may} a single owner reference set to itself`;
+  if (others.length > 0) return `${prefix} a single owner reference set to itself`;
   if (owner?.apiVersion !== 'v1' || owner.kind !== 'Node' || owner.name !== node)
-    return `${may} an owner reference set to itself`;
-  if (!owner.controller) return `${may} a controller owner reference set to itself`;
+    return `${prefix} an owner reference set to itself`;
+  if (!owner.controller) return `${prefix} a controller owner reference set to itself`;
   if (owner.blockOwnerDeletion) return `node "${node}" must not set blockOwnerDeletion on an owner reference`;
   const uid = (await known.find('nodes', node))?.uid;
   if (uid === undefined) throw new NotFoundError({ group: '', resource: 'nodes', name: node });

@@ -40,7 +40,7 @@ export const checkCsrWrite: NodeRule = ({ request: { operation, object }, node }
 const REPORTED = ['capacity', 'conditions', 'allocatedResources', 'allocatedResourceStatuses'];
 
 /** Returns the claim without the status fields that a node reports during volume expansion. */
-function unreported(claim: KubeObject | undefined): object {
+function withoutNodeStatus(claim: KubeObject | undefined): object {
   const metadata = { ...claim?.metadata, resourceVersion: '', managedFields: [] };
   const status = Object.entries(claim?.['status'] ?? {}).filter(([field]) => !REPORTED.includes(field));
   return { metadata, spec: claim?.['spec'], status: Object.fromEntries(status) };
@@ -50,6 +50,6 @@ export const checkClaimStatusWrite: NodeRule = ({ request, node }) => {
   const { subresource, operation, object, oldObject } = request;
   if (subresource !== 'status') return 'may only update PVC status';
   if (operation !== 'UPDATE') return `unexpected operation "${operation}"`;
-  if (deepEqual(unreported(object), unreported(oldObject))) return undefined;
+  if (deepEqual(withoutNodeStatus(object), withoutNodeStatus(oldObject))) return undefined;
   return `node "${node}" is not allowed to update fields other than status.quantity and status.conditions`;
 };

@@ -10,7 +10,7 @@ import type { NodeWrite } from './node-rule.js';
 
 const CSI = 'storage.k8s.io';
 
-async function existing(known: ObjectLookup, group: string, resource: string, key: string): Promise<KubeObject> {
+async function getExisting(known: ObjectLookup, group: string, resource: string, key: string): Promise<KubeObject> {
   const found = await known.find(group ? `${resource}.${group}` : resource, key);
   if (found) return found.object;
   throw new NotFoundError({ group, resource, name: splitKey(key).name });
@@ -20,8 +20,8 @@ async function existing(known: ObjectLookup, group: string, resource: string, ke
 async function driverOf(pod: Pod, volume: Volume, known: ObjectLookup): Promise<string | undefined> {
   const name = claimNameOf(pod, volume);
   if (name === undefined) return volume.csi?.driver;
-  const claim = await existing(known, '', 'persistentvolumeclaims', keyOf(pod.metadata.namespace, name));
-  const { spec } = await existing(known, '', 'persistentvolumes', claim['spec'].volumeName ?? '');
+  const claim = await getExisting(known, '', 'persistentvolumeclaims', keyOf(pod.metadata.namespace, name));
+  const { spec } = await getExisting(known, '', 'persistentvolumes', claim['spec'].volumeName ?? '');
   return spec.csi?.driver;
 }
 
@@ -30,7 +30,7 @@ async function isFor(audience: string, pod: Pod, volume: Volume, known: ObjectLo
   if (tokens.some((token) => (token.audience ?? '') === audience)) return true;
   const driver = await driverOf(pod, volume, known);
   if (driver === undefined) return false;
-  const requests = (await existing(known, CSI, 'csidrivers', driver))['spec'].tokenRequests ?? [];
+  const requests = (await getExisting(known, CSI, 'csidrivers', driver))['spec'].tokenRequests ?? [];
   return requests.some((request: { audience?: string }) => (request.audience ?? '') === audience);
 }
 

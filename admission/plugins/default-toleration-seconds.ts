@@ -33,5 +33,8 @@ const missingOf = (tolerations: readonly Toleration[] = []): Toleration[] =>
     .map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: EVICTION_SECONDS }));
 
 function tolerates(tolerations: readonly Toleration[], key: string): boolean {
-  return tolerations.some((one) => (!one.key || one.key === key) && (!one.effect || one.effect === 'NoExecute'));
+  return tolerations.some(
+    (toleration) =>
+      (!toleration.key || toleration.key === key) && (!toleration.effect || toleration.effect === 'NoExecute'),
+  );
 }

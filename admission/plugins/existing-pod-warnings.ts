@@ -23,7 +23,7 @@ function firstOfEach(pods: readonly CacheEntry[]): readonly CacheEntry[] {
 }
 
 /** Builds one line per set of violations, which names only the first pod. */
-function grouped(beyond: ReadonlyMap<string, readonly string[]>): string[] {
+function groupViolations(beyond: ReadonlyMap<string, readonly string[]>): string[] {
   const lines = [...beyond].map(([reasons, names]) => {
     const [first] = names.toSorted();
     const others = names.length - 1;
@@ -42,17 +42,21 @@ export async function existingPodWarnings(
 ): Promise<readonly string[]> {
   const beyond = new Map<string, string[]>();
   const endMs = clock.monotonic() + limits.judgedPodsMs;
-  let judged = 0;
+  let evaluatedCount = 0;
   for (const pod of firstOfEach(pods).slice(0, limits.judgedPodsMax)) {
     const reasons = reasonsOf(pod.object);
     const names = beyond.get(reasons) ?? [];
     if (reasons) beyond.set(reasons, names);
     names.push(pod.name);
-    judged++;
+    evaluatedCount++;
     if (clock.monotonic() >= endMs) break;
-    if (judged % limits.judgedPodsPerTurn === 0) await sleep(clock, 0);
+    if (evaluatedCount % limits.judgedPodsPerTurn === 0) await sleep(clock, 0);
   }
-  const some = `new PodSecurity enforce level only checked against the first ${judged} of ${pods.length} existing pods`;
+  const some = `new PodSecurity enforce level only checked against the first ${evaluatedCount} of ${pods.length} existing pods`;
   const head = `existing pods in namespace "${namespace.name}" violate the new PodSecurity enforce level "${namespace.level}"`;
-  return [...(judged < pods.length ? [some] : []), ...(beyond.size > 0 ? [head] : []), ...grouped(beyond)];
+  return [
+    ...(evaluatedCount < pods.length ? [some] : []),
+    ...(beyond.size > 0 ? [head] : []),
+    ...groupViolations(beyond),
+  ];
 }

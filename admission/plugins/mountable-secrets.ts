@@ -17,7 +17,7 @@ export function checkPodSecrets({ spec }: Pod, account: ServiceAccount): string 
   const { name } = account.metadata;
   for (const { secret } of spec.volumes ?? [])
     if (secret && !listed.has(secret.secretName))
-      return `volume with secret.secretName="${secret.secretName}" is ${unlisted(name)}`;
+      return `volume with secret.secretName="${secret.secretName}" is ${unlistedMessage(name)}`;
   const reason =
     checkContainerSecrets(spec.initContainers, 'init container', listed, name) ??
     checkContainerSecrets(spec.containers, 'container', listed, name);
@@ -40,7 +40,8 @@ export const checkEphemeralContainerSecrets = (
     metadata.name,
   );
 
-const unlisted = (account: string) => `not allowed because service account ${account} does not reference that secret`;
+const unlistedMessage = (account: string) =>
+  `not allowed because service account ${account} does not reference that secret`;
 
 function checkContainerSecrets(
   containers: readonly Container[] = [],
@@ -52,11 +53,11 @@ function checkContainerSecrets(
     for (const { name, valueFrom } of env) {
       const secret = valueFrom?.secretKeyRef;
       if (secret && !listed.has(secret.name))
-        return `${what} ${container} with envVar ${name} referencing secret.secretName="${secret.name ?? ''}" is ${unlisted(account)}`;
+        return `${what} ${container} with envVar ${name} referencing secret.secretName="${secret.name ?? ''}" is ${unlistedMessage(account)}`;
     }
     for (const { secretRef } of envFrom)
       if (secretRef && !listed.has(secretRef.name))
-        return `${what} ${container} with envFrom referencing secret.secretName="${secretRef.name ?? ''}" is ${unlisted(account)}`;
+        return `${what} ${container} with envFrom referencing secret.secretName="${secretRef.name ?? ''}" is ${unlistedMessage(account)}`;
   }
   return undefined;
 }

@@ -13,11 +13,11 @@ import type { WebhookCaller } from '../webhooks/webhook-caller.js';
 function annotateMutation(
   invocation: Invocation,
   { originator }: AdmissionRequest,
-  turn: string,
+  invocationKey: string,
   mutated: boolean,
 ): void {
   const value = { configuration: configurationOf(invocation), webhook: invocation.webhook.name, mutated };
-  originator.annotate?.(`mutation.webhook.admission.k8s.io/${turn}`, JSON.stringify(value));
+  originator.annotate?.(`mutation.webhook.admission.k8s.io/${invocationKey}`, JSON.stringify(value));
 }
 
 export function mutatingAdmissionWebhook(deps: WebhookRegistryDependencies, caller: WebhookCaller): AdmissionPlugin {
@@ -36,9 +36,9 @@ export function mutatingAdmissionWebhook(deps: WebhookRegistryDependencies, call
       if (round === 2 && !calls.isDue(id)) continue;
       const next = { ...request, object };
       if (!(await registered.selects(invocation, next))) continue;
-      const turn = `round_${round - 1}_index_${index}`;
-      const changed = await callMutatingWebhook(invocation, next, caller, turn);
-      annotateMutation(invocation, request, turn, changed !== undefined);
+      const invocationKey = `round_${round - 1}_index_${index}`;
+      const changed = await callMutatingWebhook(invocation, next, caller, invocationKey);
+      annotateMutation(invocation, request, invocationKey, changed !== undefined);
       if (changed) {
         object = changed;
         calls.changed();

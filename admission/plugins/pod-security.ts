@@ -51,7 +51,7 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
       throw new InvalidError({ ...definition, name }, errors);
     if (exemptions.hasNamespace(name)) return void warnings.push(...exemptions.warningsFor(object!, policy));
     if (!before || !isStricter(policy.enforce, before.policy.enforce)) return;
-    const pods = (await caches.of('pods')).list(name).filter((one) => !exemptions.isOfClass(one.object));
+    const pods = (await caches.of('pods')).list(name).filter((pod) => !exemptions.isOfClass(pod.object));
     const { violationsOf, reasonsOf } = await standards();
     const reasons = (pod: object) => reasonsOf(violationsOf(pod, policy.enforce));
     warnings.push(...(await existingPodWarnings({ name, level: textOf(policy.enforce) }, pods, reasons, clock)));

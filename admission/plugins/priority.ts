@@ -63,8 +63,8 @@ function classOf(pod: Pod, classes: readonly PriorityClass[]): PriorityClass | u
 /** Returns the global default class, or the one with the lowest value if there are several. */
 export function defaultClass(classes: readonly PriorityClass[]): PriorityClass | undefined {
   let lowest: PriorityClass | undefined;
-  for (const one of classes) {
-    if (one.globalDefault && (!lowest || (one.value ?? 0) < (lowest.value ?? 0))) lowest = one;
+  for (const candidate of classes) {
+    if (candidate.globalDefault && (!lowest || (candidate.value ?? 0) < (lowest.value ?? 0))) lowest = candidate;
   }
   return lowest;
 }

@@ -31,9 +31,9 @@ export const serviceAllocation = (caches: ResourceCaches, random: Random): Admis
   complete: (request, client) => new ServiceHold(request, { caches, random, client }),
 });
 
-const sameHolding = (a: AllocatedItem) => (b: AllocatedItem) => a.type === b.type && a.name === b.name;
+const isSameItem = (a: AllocatedItem) => (b: AllocatedItem) => a.type === b.type && a.name === b.name;
 const without = (all: readonly AllocatedItem[], some: readonly AllocatedItem[]) =>
-  all.filter((one) => !some.some(sameHolding(one)));
+  all.filter((holding) => !some.some(isSameItem(holding)));
 
 class ServiceHold implements Hold {
   readonly #next: Service | undefined;
@@ -75,7 +75,7 @@ class ServiceHold implements Hold {
   }
 
   async #release(former: readonly AllocatedItem[]): Promise<void> {
-    const released = this.#before.filter((reservation) => former.some(sameHolding(reservation)));
+    const released = this.#before.filter((reservation) => former.some(isSameItem(reservation)));
     if (released.length > 0) await releaseReservations(this.parts.client, released);
   }
 

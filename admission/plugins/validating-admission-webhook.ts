@@ -20,11 +20,11 @@ export function validatingAdmissionWebhook(deps: WebhookRegistryDependencies, ca
       for (const invocation of await registered.ruling(request))
         if (await registered.selects(invocation, request)) selected.push(invocation);
       const rejections: unknown[] = [];
-      const judge = (invocation: Invocation, index: number) =>
+      const evaluate = (invocation: Invocation, index: number) =>
         caller
           .patchBy(invocation, request, false, `round_0_index_${index}`)
           .catch((error: unknown) => void rejections.push(error));
-      await Promise.all(selected.map(judge));
+      await Promise.all(selected.map(evaluate));
       if (rejections.length > 0) throw rejections[0];
     },
   };

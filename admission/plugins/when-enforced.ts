@@ -11,7 +11,7 @@ import type { PluginDryRun } from '../plugin-dry-run.js';
 
 /** Wraps a plugin so that it has no effect while enforcement is off. */
 export function whenEnforced(known: ObjectLookup, plugin: AdmissionPlugin, rehearsal?: PluginDryRun): AdmissionPlugin {
-  const ifOn = <R>(act: () => R | Promise<R>, otherwise?: () => void): R | undefined | Promise<R | undefined> =>
+  const ifEnforced = <R>(act: () => R | Promise<R>, otherwise?: () => void): R | undefined | Promise<R | undefined> =>
     andThen(known.find('namespaces', ENFORCED.namespace), (found) => {
       if (isEnforced(found?.object)) return act();
       otherwise?.();
@@ -22,7 +22,7 @@ export function whenEnforced(known: ObjectLookup, plugin: AdmissionPlugin, rehea
     ...(plugin.change
       ? {
           change: (request, round) =>
-            ifOn(
+            ifEnforced(
               () => plugin.change!(request, round),
               () => rehearsal?.change(plugin, request, round),
             ),
@@ -31,7 +31,7 @@ export function whenEnforced(known: ObjectLookup, plugin: AdmissionPlugin, rehea
     ...(plugin.check
       ? {
           check: (request) =>
-            ifOn(
+            ifEnforced(
               () => plugin.check!(request),
               () => rehearsal?.check(plugin, request),
             ),
@@ -40,8 +40,8 @@ export function whenEnforced(known: ObjectLookup, plugin: AdmissionPlugin, rehea
     ...(plugin.reserve
       ? {
           reserve: (request, cluster) =>
-            heldIfOn(
-              (act) => ifOn(act, () => rehearsal?.reserve(plugin, request, cluster)),
+            holdIfEnforced(
+              (act) => ifEnforced(act, () => rehearsal?.reserve(plugin, request, cluster)),
               () => plugin.reserve!(request, cluster),
             ),
         }
@@ -49,15 +49,15 @@ export function whenEnforced(known: ObjectLookup, plugin: AdmissionPlugin, rehea
   };
 }
 
-type IfOn = <R>(act: () => R | Promise<R>) => R | undefined | Promise<R | undefined>;
+type IfEnforced = <R>(act: () => R | Promise<R>) => R | undefined | Promise<R | undefined>;
 
-function heldIfOn(ifOn: IfOn, make: () => Hold): Hold {
+function holdIfEnforced(ifEnforced: IfEnforced, make: () => Hold): Hold {
   const hold = make();
   let isTaken = false;
   return {
     restsOnVersion: hold.restsOnVersion ?? false,
     async take() {
-      return ifOn(() => {
+      return ifEnforced(() => {
         isTaken = true;
         return hold.take();
       });

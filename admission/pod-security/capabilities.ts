@@ -20,7 +20,7 @@ const DEFAULT_CAPABILITIES: readonly string[] = [
 ];
 
 /** Describes the added capabilities that are not allowed. Returns undefined if there are none. */
-function added(containers: readonly Container[], allowed: readonly string[]): string | undefined {
+function describeAdded(containers: readonly Container[], allowed: readonly string[]): string | undefined {
   const beyond = ({ securityContext }: Container) =>
     (securityContext?.capabilities?.add ?? []).filter((capability) => !allowed.includes(capability));
   const names = namesOf(containers, (container) => beyond(container).length > 0);
@@ -30,17 +30,17 @@ function added(containers: readonly Container[], allowed: readonly string[]): st
 }
 
 const nonDefaultCapabilities: PodCheckFunction = ({ containers }) => {
-  const detail = added(containers, DEFAULT_CAPABILITIES);
+  const detail = describeAdded(containers, DEFAULT_CAPABILITIES);
   return detail === undefined ? undefined : { reason: 'non-default capabilities', detail };
 };
 
-const unrestricted: PodCheckFunction = ({ containers }) => {
+const checkUnrestricted: PodCheckFunction = ({ containers }) => {
   const keeping = namesOf(containers, ({ securityContext }) => !securityContext?.capabilities?.drop?.includes('ALL'));
   const details = [
     ...(keeping.length > 0
       ? [`${named('container', keeping)} must set securityContext.capabilities.drop=["ALL"]`]
       : []),
-    added(containers, ['NET_BIND_SERVICE']) ?? [],
+    describeAdded(containers, ['NET_BIND_SERVICE']) ?? [],
   ].flat();
   return details.length > 0 ? { reason: 'unrestricted capabilities', detail: details.join('; ') } : undefined;
 };
@@ -51,8 +51,8 @@ export const capabilityChecks: readonly Check[] = [
     id: 'capabilities_restricted',
     level: 'restricted',
     since: [
-      [22, unrestricted],
-      [25, exceptOnWindows(unrestricted)],
+      [22, checkUnrestricted],
+      [25, exceptOnWindows(checkUnrestricted)],
     ],
     replaces: 'capabilities_baseline',
   },

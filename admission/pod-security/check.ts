@@ -32,7 +32,7 @@ export interface Check {
 /** The fields of both the pod and the container security context. */
 export type SecurityContext = NonNullable<PodSpec['securityContext']> & NonNullable<Container['securityContext']>;
 
-export const pluralize = (one: string, count: number): string => (count === 1 ? one : `${one}s`);
+export const pluralize = (noun: string, count: number): string => (count === 1 ? noun : `${noun}s`);
 export const listed = (texts: readonly string[]): string => texts.map((text) => `"${text}"`).join(', ');
 export const sortedUnique = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 export const named = (kind: 'container' | 'volume', names: readonly string[]): string =>

@@ -10,7 +10,7 @@ import {
 } from './check.js';
 import { listed, sortedUnique } from './check.js';
 
-const privileged: PodCheckFunction = ({ containers }) => {
+const checkPrivileged: PodCheckFunction = ({ containers }) => {
   const names = namesOf(containers, ({ securityContext }) => securityContext?.privileged === true);
   if (names.length === 0) return undefined;
   return { reason: 'privileged', detail: `${named('container', names)} must not set securityContext.privileged=true` };
@@ -41,7 +41,7 @@ const procMount: PodCheckFunction = ({ containers }) => {
 };
 
 export const privilegeChecks: readonly Check[] = [
-  { id: 'privileged', level: 'baseline', since: [[0, privileged]] },
+  { id: 'privileged', level: 'baseline', since: [[0, checkPrivileged]] },
   { id: 'windowsHostProcess', level: 'baseline', since: [[0, hostProcess]] },
   {
     id: 'allowPrivilegeEscalation',

@@ -22,7 +22,7 @@ const isAllowedText = (profile: string): boolean =>
   profile === 'runtime/default' || profile === 'docker/default' || profile.startsWith('localhost/');
 
 /** For versions that configured seccomp with annotations instead of a field. */
-const annotated: PodCheckFunction = ({ annotations, containers }) => {
+const checkAnnotations: PodCheckFunction = ({ annotations, containers }) => {
   const keys = sortedUnique([OF_POD, ...containers.map(({ name }) => OF_CONTAINER + name)]);
   const forbidden = keys.flatMap((key) => {
     const profile = annotations[key];
@@ -46,7 +46,7 @@ const explicit: PodCheckFunction = (pod) => {
   return { reason, detail: `${setters} must not set securityContext.seccompProfile.type to ${types}` };
 };
 
-const missing: PodCheckFunction = ({ spec, containers }) => {
+const checkMissing: PodCheckFunction = ({ spec, containers }) => {
   if (spec.securityContext?.seccompProfile) return undefined;
   const silent = namesOf(containers, ({ securityContext }) => securityContext?.seccompProfile === undefined);
   if (silent.length === 0) return undefined;
@@ -54,14 +54,14 @@ const missing: PodCheckFunction = ({ spec, containers }) => {
   return { reason, detail: `pod or ${named('container', silent)} ${wanted}` };
 };
 
-const restricted: PodCheckFunction = (pod) => explicit(pod) ?? missing(pod);
+const checkRestricted: PodCheckFunction = (pod) => explicit(pod) ?? checkMissing(pod);
 
 export const seccompChecks: readonly Check[] = [
   {
     id: 'seccompProfile_baseline',
     level: 'baseline',
     since: [
-      [0, annotated],
+      [0, checkAnnotations],
       [19, explicit],
     ],
   },
@@ -69,8 +69,8 @@ export const seccompChecks: readonly Check[] = [
     id: 'seccompProfile_restricted',
     level: 'restricted',
     since: [
-      [19, restricted],
-      [25, exceptOnWindows(restricted)],
+      [19, checkRestricted],
+      [25, exceptOnWindows(checkRestricted)],
     ],
     replaces: 'seccompProfile_baseline',
   },

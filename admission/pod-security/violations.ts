@@ -61,7 +61,7 @@ export function violationsOf(pod: Pick<KubeObject, 'spec'> | PodTemplateSpec, ag
   const { initContainers = [], containers, ephemeralContainers = [] } = spec;
   const all = [...initContainers, ...containers, ...ephemeralContainers] as CheckedPod['containers'];
   const checked = { annotations: metadata?.annotations ?? {}, spec, containers: all };
-  return checksFor(against).flatMap((judge) => judge(checked) ?? []);
+  return checksFor(against).flatMap((evaluate) => evaluate(checked) ?? []);
 }
 
 export const reasonsOf = (violations: readonly Violation[]): string =>

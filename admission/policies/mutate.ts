@@ -53,7 +53,7 @@ export async function mutate(
 }
 
 const idOf = ({ policy, binding, params }: Invocation<MutatingPolicy, Binding>): string =>
-  [policy, binding, params].map((one) => one && keyOfObject(one)).join(' ');
+  [policy, binding, params].map((object) => object && keyOfObject(object)).join(' ');
 
 /** Returns undefined if the policy's match conditions are not met or fail. */
 async function applyInvocation(
@@ -81,8 +81,10 @@ async function applyInvocation(
 function denial({ definition, ...request }: AdmissionRequest, failures: readonly Failure[]): StatusError {
   const causes = failures.map(({ policy, binding, message }) => {
     const { name } = policy.metadata;
-    const who = binding ? `policy '${name}' with binding '${binding.metadata.name}'` : `policy ${JSON.stringify(name)}`;
-    return { message: `${who} denied request: ${message}` };
+    const subjectText = binding
+      ? `policy '${name}' with binding '${binding.metadata.name}'`
+      : `policy ${JSON.stringify(name)}`;
+    return { message: `${subjectText} denied request: ${message}` };
   });
   const { group, plural: kind } = definition;
   const name =

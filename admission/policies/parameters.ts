@@ -15,7 +15,9 @@ type ParamRef = NonNullable<Binding['spec']['paramRef']>;
 
 /** Throws ConfigurationError unless the kind is served and stored. */
 export function paramDefinition({ apiVersion = '', kind = '' }: ParamKind, kinds: KindCatalog): KindDefinition {
-  const found = kinds.kinds.find((one) => one.stored && one.kind === kind && apiVersionOf(one) === apiVersion);
+  const found = kinds.kinds.find(
+    (definition) => definition.stored && definition.kind === kind && apiVersionOf(definition) === apiVersion,
+  );
   if (found) return found;
   throw new ConfigurationError(`failed to find resource referenced by paramKind: '${apiVersion}, Kind=${kind}'`);
 }
@@ -30,8 +32,8 @@ export async function parametersOf(
   if (!definition || !ref) return [undefined];
   const targetNamespace = paramNamespace(definition, ref, namespace);
   const found = ref.name
-    ? await named(definition, ref.name, targetNamespace, known)
-    : await selected(definition, ref, targetNamespace, known);
+    ? await findByName(definition, ref.name, targetNamespace, known)
+    : await findBySelector(definition, ref, targetNamespace, known);
   if (found.length === 0 && ref.parameterNotFoundAction === 'Deny') {
     throw new ConfigurationError('no params found for policy binding with `Deny` parameterNotFoundAction');
   }
@@ -55,12 +57,12 @@ function paramNamespace(
   );
 }
 
-async function named({ type }: KindDefinition, name: string, namespace: string | undefined, known: ObjectLookup) {
+async function findByName({ type }: KindDefinition, name: string, namespace: string | undefined, known: ObjectLookup) {
   const entry = await known.find(type, keyOf(namespace, name));
   return entry ? [entry.object] : [];
 }
 
-async function selected(
+async function findBySelector(
   { type }: KindDefinition,
   { selector }: ParamRef,
   namespace: string | undefined,

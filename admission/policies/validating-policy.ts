@@ -89,8 +89,8 @@ export async function violationsOf(
     const found: Violation[] = [];
     for (const [index, validation] of compiled.validations.entries()) {
       const before = evaluation.left;
-      const wrong = await evaluateWithAuthorizer(() => violations(validation, evaluation, compiled, failed));
-      found.push(...wrong.map((one) => ({ ...one, index })));
+      const failures = await evaluateWithAuthorizer(() => violations(validation, evaluation, compiled, failed));
+      found.push(...failures.map((violation) => ({ ...violation, index })));
       if (before - evaluation.left > LONG_COST) await new Promise<void>((next) => turn.afterThisTurn(next));
     }
     const others = await evaluateWithAuthorizer(() => annotationFailures(compiled, facts, annotate));

@@ -21,11 +21,11 @@ import { type ServiceAllocator, AllocationError } from './service-allocator.js';
 export async function allocateSpec(
   next: Service,
   previous: Service | undefined,
-  stock: ServiceAllocator,
+  serviceAllocator: ServiceAllocator,
   reservations: Reservations,
 ): Promise<ServiceSpec> {
   const spec: ServiceSpec = { ...next.spec, ports: next.spec?.ports?.map((port) => ({ ...port })) };
-  const allocator = new Allocator(next.metadata.name, spec, previous?.spec, stock, reservations);
+  const allocator = new Allocator(next.metadata.name, spec, previous?.spec, serviceAllocator, reservations);
   await allocator.run();
   return spec;
 }

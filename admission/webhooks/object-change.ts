@@ -15,18 +15,18 @@ export async function callMutatingWebhook(
   invocation: Invocation,
   request: AdmissionRequest,
   caller: WebhookCaller,
-  turn: string,
+  invocationKey: string,
 ): Promise<KubeObject | undefined> {
   const { version, webhook } = invocation;
   const shown = await caller.versions.shown(version, request);
-  const patch = await caller.patchBy(invocation, shown, true, turn);
+  const patch = await caller.patchBy(invocation, shown, true, invocationKey);
   if (patch === undefined || (Array.isArray(patch) && patch.length === 0)) return undefined;
   if (!shown.object) {
     const name = JSON.stringify(webhook.name);
     const reason = 'attempted to modify the object, which is not supported for this operation';
     throw new InternalError(`admission webhook ${name} ${reason}`);
   }
-  annotatePatch(invocation, request, turn, patch);
+  annotatePatch(invocation, request, invocationKey, patch);
   const patched = withValidManagers(
     applyWebhookPatch(shown.object, patch, version, request.subresource),
     shown.object,
@@ -52,7 +52,12 @@ function withValidManagers(patched: KubeObject, before: KubeObject, { warnings }
 }
 
 /** Audits the patch only at level Request or above, because it may contain data from the object. */
-function annotatePatch(invocation: Invocation, { originator }: AdmissionRequest, turn: string, patch: unknown): void {
+function annotatePatch(
+  invocation: Invocation,
+  { originator }: AdmissionRequest,
+  invocationKey: string,
+  patch: unknown,
+): void {
   if (!originator.annotate) return;
   const value = {
     configuration: configurationOf(invocation),
@@ -60,5 +65,5 @@ function annotatePatch(invocation: Invocation, { originator }: AdmissionRequest,
     patch,
     patchType: 'JSONPatch',
   };
-  originator.annotate(`patch.webhook.admission.k8s.io/${turn}`, JSON.stringify(value), 'Request');
+  originator.annotate(`patch.webhook.admission.k8s.io/${invocationKey}`, JSON.stringify(value), 'Request');
 }

@@ -98,7 +98,7 @@ function textIn(fields: Fields, name: string): string {
 
 function textsIn(fields: Fields, name: string): readonly string[] {
   const value = fields[name] ?? [];
-  if (Array.isArray(value) && value.every((one) => typeof one === 'string')) return value;
+  if (Array.isArray(value) && value.every((item) => typeof item === 'string')) return value;
   throw wrongType(value, `struct field ${name} of type []string`);
 }
 

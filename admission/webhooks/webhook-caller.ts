@@ -38,11 +38,16 @@ export class WebhookCaller {
 
   /**
    * Returns the webhook's patch, if any. The objects in `request` must be in the version that it matched. `mayChange`
-   * allows a patch, and `turn` identifies the call in audit annotations.
+   * allows a patch, and `invocationKey` identifies the call in audit annotations.
    *
    * Throws a StatusError if the webhook denies the write, or if the call fails and the failure policy is not Ignore.
    */
-  async patchBy(invocation: Invocation, request: AdmissionRequest, mayChange: boolean, turn: string): Promise<unknown> {
+  async patchBy(
+    invocation: Invocation,
+    request: AdmissionRequest,
+    mayChange: boolean,
+    invocationKey: string,
+  ): Promise<unknown> {
     const { webhook } = invocation;
     const { name, sideEffects, failurePolicy } = webhook;
     if (request.dryRun && !HARMLESS.includes(sideEffects))
@@ -61,7 +66,7 @@ export class WebhookCaller {
         throw new InternalError(`failed calling webhook ${JSON.stringify(name)}: ${(error as Error).message}`);
       if (this.#leftMs(request) <= 0) throw timeoutError();
       const kind = mayChange ? 'mutation' : 'validating';
-      request.originator.annotate?.(`failed-open.${kind}.webhook.admission.k8s.io/${turn}`, name);
+      request.originator.annotate?.(`failed-open.${kind}.webhook.admission.k8s.io/${invocationKey}`, name);
       return undefined;
     }
   }

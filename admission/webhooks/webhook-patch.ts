@@ -19,7 +19,7 @@ export function applyWebhookPatch(
   definition: KindDefinition,
   subresource: string,
 ): KubeObject {
-  const patched = decoded(applied(object, patch), definition, subresource);
+  const patched = decodeObject(applyPatch(object, patch), definition, subresource);
   if (patched.apiVersion !== object.apiVersion || patched.kind !== object.kind)
     throw new InternalError(
       `a webhook may not change the kind ${object.kind} to ${patched.apiVersion}, Kind=${patched.kind}`,
@@ -34,7 +34,7 @@ export function applyWebhookPatch(
   return next;
 }
 
-function applied(object: KubeObject, patch: unknown): unknown {
+function applyPatch(object: KubeObject, patch: unknown): unknown {
   try {
     return applyJsonPatch(object, patch);
   } catch (error) {
@@ -42,7 +42,7 @@ function applied(object: KubeObject, patch: unknown): unknown {
   }
 }
 
-function decoded(value: unknown, definition: KindDefinition, subresource: string): KubeObject {
+function decodeObject(value: unknown, definition: KindDefinition, subresource: string): KubeObject {
   if (!isJsonObject(value)) throw new InternalError('the result of the webhook patch is not an object');
   const { object, error } = structured(value as KubeObject, definition, subresource);
   if (error !== undefined) throw new InternalError(error);

@@ -37,7 +37,7 @@ export class TablePrinter {
     ];
     const rows = [...(isFirst ? [head] : []), ...table.rows.map((row) => this.#cells(row))];
     for (const row of rows) row.forEach((cell, i) => (this.#widths[i] = Math.max(this.#widths[i] ?? 0, cell.length)));
-    return rows.map((row) => aligned(row, this.#widths));
+    return rows.map((row) => alignRow(row, this.#widths));
   }
 
   #cells({ cells, object }: Table['rows'][number]): string[] {
@@ -52,10 +52,10 @@ export class TablePrinter {
 export function columnsOf(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows) row.forEach((cell, i) => (widths[i] = Math.max(widths[i] ?? 0, cell.length)));
-  return rows.map((row) => aligned(row, widths));
+  return rows.map((row) => alignRow(row, widths));
 }
 
-function aligned(row: readonly string[], widths: readonly number[]): string {
+function alignRow(row: readonly string[], widths: readonly number[]): string {
   return row
     .map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i]!)))
     .join(gap)

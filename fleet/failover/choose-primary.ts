@@ -35,7 +35,7 @@ function mostUpToDate(answers: Answers): ChosenPrimary | undefined {
     answer.term === term && answer.offset !== undefined ? [{ name, offset: answer.offset }] : [],
   );
   if (known.length < ANSWERS_MIN) return undefined;
-  const { name } = known.reduce((best, one) => (one.offset > best.offset ? one : best));
+  const { name } = known.reduce((best, candidate) => (candidate.offset > best.offset ? candidate : best));
   return { name, term };
 }
 

@@ -88,12 +88,14 @@ export class EtcdRegister implements ViewRegister {
     };
     const isAt = (voter: EtcdMember, url: string) => voter.peerURLs?.includes(url) === true;
     // A member with a name at the new member's URL has run before, and its disk is gone.
-    const gone = members.find((one) => !voters.some((url) => isAt(one, url)) || (isAt(one, newMember) && one.name));
+    const gone = members.find(
+      (voter) => !voters.some((url) => isAt(voter, url)) || (isAt(voter, newMember) && voter.name),
+    );
     if (gone) {
       await this.#request('/v3/cluster/member/remove', { ID: gone.ID });
       return this.addMember(newMember, voters);
     }
-    if (!members.some((one) => isAt(one, newMember)))
+    if (!members.some((voter) => isAt(voter, newMember)))
       await this.#request('/v3/cluster/member/add', { peerURLs: [newMember] });
   }
 
@@ -102,7 +104,7 @@ export class EtcdRegister implements ViewRegister {
     const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as {
       members?: readonly EtcdMember[];
     };
-    const member = members.find((one) => one.name === name);
+    const member = members.find((voter) => voter.name === name);
     if (!member) throw new Error(`etcd has no member ${name}`);
     if (member.peerURLs?.includes(peerUrl) !== true)
       await this.#request('/v3/cluster/member/update', { ID: member.ID, peerURLs: [peerUrl] });

@@ -195,7 +195,7 @@ function nextApi(api: OwnerLease | undefined, observation: Observation): OwnerLe
 function nextMembers(members: readonly string[], observation: Observation): readonly string[] {
   const gone = members.find((name) => !observation.machines.includes(name));
   if (gone !== undefined) return members.filter((name) => name !== gone);
-  const next = joining(members, observation);
+  const next = findJoiningNode(members, observation);
   const isReady = members.length + 1 < MEMBERS_MAX || observation.server?.isGuarded;
   return next !== undefined && isReady ? [...members, next] : members;
 }
@@ -208,7 +208,7 @@ function nextMembers(members: readonly string[], observation: Observation): read
 const needsGuard = (members: readonly string[], { machines }: Observation): boolean =>
   members.length === MEMBERS_MAX || (members.length + 1 === MEMBERS_MAX && machines.length >= MEMBERS_MAX);
 
-const joining = (members: readonly string[], { machines, server }: Observation): string | undefined =>
+const findJoiningNode = (members: readonly string[], { machines, server }: Observation): string | undefined =>
   members.length === MEMBERS_MAX
     ? undefined
     : server?.followers.find((name) => machines.includes(name) && !members.includes(name));

@@ -52,7 +52,7 @@ export const etcdPeerUrl = (address: string, { keeper }: FleetPorts, usesTls = t
 export function etcdConfig(fleet: Fleet, { data, tls }: EtcdFiles): string {
   const { controlMachines, clusterId, ports } = fleet;
   const { name, address } = localControlPlaneNode(fleet)!;
-  const peer = (one: string) => etcdPeerUrl(one, ports, tls !== undefined);
+  const peer = (host: string) => etcdPeerUrl(host, ports, tls !== undefined);
   const clients = `${tls ? 'https' : 'http'}://${address}:${ports.keeper}`;
   const security = tls && {
     'client-cert-auth': true,
@@ -67,7 +67,7 @@ export function etcdConfig(fleet: Fleet, { data, tls }: EtcdFiles): string {
     'advertise-client-urls': clients,
     'listen-peer-urls': peer(address),
     'initial-advertise-peer-urls': peer(address),
-    'initial-cluster': controlMachines.map((one) => `${one.name}=${peer(one.address)}`).join(','),
+    'initial-cluster': controlMachines.map((member) => `${member.name}=${peer(member.address)}`).join(','),
     'initial-cluster-state': fleet.joinsVoters ? 'existing' : 'new',
     'initial-cluster-token': clusterId,
     ...ETCD_SETTINGS,

@@ -158,7 +158,7 @@ export function buildFleetConfig(options: InitOptions): Fleet {
   const { cluster, name, address, data, storeAddress, apiAddress } = options;
   const machine = name ?? hostname().split('.')[0]!.toLowerCase();
   const own = ownAddress(address);
-  const addresses = [own, storeAddress, apiAddress].flatMap((one) => one ?? []);
+  const addresses = [own, storeAddress, apiAddress].flatMap((entry) => entry ?? []);
   if (new Set(addresses).size < addresses.length)
     throw new Error(`--store-address and --api-address must be two unused addresses, other than this machine's ${own}`);
   const clusterId = randomBytes(8).toString('hex');

@@ -53,7 +53,7 @@ export interface MachinePlan {
 /** The Debian packages that must be installed. `has` checks whether an executable exists. */
 export function missingPackages(
   { isControl, hasVoter, runtime }: Pick<PlanOptions, 'isControl' | 'hasVoter' | 'runtime'>,
-  has: (program: string) => boolean,
+  has: (executable: string) => boolean,
 ): readonly string[] {
   const wanted = {
     ...(isControl ? packagesOf.control : {}),
@@ -61,8 +61,10 @@ export function missingPackages(
     ...(runtime === 'docker' ? packagesOf.docker : {}),
   };
   // Pods can run without these, so their absence does not block a machine that has no apt-get.
-  const isOptional = (program: string) => ['busybox', 'ipvsadm'].includes(program) && !has('apt-get');
-  return Object.entries(wanted).flatMap(([name, program]) => (has(program) || isOptional(program) ? [] : [name]));
+  const isOptional = (executable: string) => ['busybox', 'ipvsadm'].includes(executable) && !has('apt-get');
+  return Object.entries(wanted).flatMap(([name, executable]) =>
+    has(executable) || isOptional(executable) ? [] : [name],
+  );
 }
 
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
@@ -72,7 +74,7 @@ export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
   const units = hasSystemd() ? [unitFile] : [];
   const ports = isControl ? portsOf(options.ports) : {};
   const earlier = readInstallManifest(folder)?.folders ?? [];
-  const existing = [folder, data].filter((one) => existsSync(one) && !earlier.includes(one));
+  const existing = [folder, data].filter((candidate) => existsSync(candidate) && !earlier.includes(candidate));
   const addressProblems = newFleet ? await sharedAddressProblems(newFleet, newFleet.controlMachines[0]!.address) : [];
   return {
     made: { packages, users, units, folders: [folder, data], existing, mounts: { [data]: mountOf(data).point } },

@@ -10,8 +10,8 @@ const TIMEOUT_MS = 5_000;
 
 /** The output of `nats-server --version`. Empty if it fails to run, which its startup reports more clearly. */
 export function natsVersion(): string {
-  const program = findExecutable('nats-server') ?? 'nats-server';
-  return spawnSync(program, ['--version'], { encoding: 'utf8', timeout: TIMEOUT_MS }).stdout ?? '';
+  const executable = findExecutable('nats-server') ?? 'nats-server';
+  return spawnSync(executable, ['--version'], { encoding: 'utf8', timeout: TIMEOUT_MS }).stdout ?? '';
 }
 
 /** Returns a warning with the cause and the fix, or undefined if the version has no known problem. Pure. */

@@ -57,7 +57,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const problems = await removeInstalled(made, directory.directory, progress);
   if (problems.length > 0)
     throw new Error(
-      `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
+      `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((problem) => `  - ${problem}`).join('\n')}`,
     );
   progress.say(formatSummary(made, fleet && !localControlPlaneNode(fleet) ? fleet.machine : undefined));
 }
@@ -85,7 +85,7 @@ async function removeInstalled(
   const units = made.units.filter((unit) => existsSync(unit));
   for (const unit of units)
     await attempt(`stop ${unit}`, () => runVisibly('systemctl', ['disable', '--now', path.basename(unit)]));
-  for (const data of made.folders.filter((one) => one !== manifestDirectory)) {
+  for (const data of made.folders.filter((candidate) => candidate !== manifestDirectory)) {
     const left = await removeData(data, made, attempt, progress);
     problems.push(...left);
   }

@@ -15,12 +15,12 @@ export async function sharedAddressProblems(
   areHeld = false,
 ): Promise<readonly string[]> {
   const all = Object.entries(networkInterfaces()).flatMap(([device, list = []]) =>
-    list.map((one) => ({ ...one, device })),
+    list.map((entry) => ({ ...entry, device })),
   );
   const own = all.find(({ address }) => address === ownAddress);
   const problems = entriesOf(shared).map(async ([flag, address]) => {
     const unused = 'choose an unused address';
-    if (all.some((one) => one.address === address)) return `${flag} ${address} belongs to this machine: ${unused}`;
+    if (all.some((entry) => entry.address === address)) return `${flag} ${address} belongs to this machine: ${unused}`;
     const problem = subnetProblem(address, own?.cidr ?? `${ownAddress}/32`);
     if (problem !== undefined) return `${flag} ${address} ${problem}`;
     // Probing requires root, which the preflight checks already report.

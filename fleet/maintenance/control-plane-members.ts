@@ -20,7 +20,7 @@ export async function readControlPlane(records: FleetRecords, options: MachinesO
   const directory = new FleetDirectory(options.fleet);
   const fleet = directory.exists ? directory.read() : undefined;
   const own = fleet && localControlPlaneNode(fleet);
-  if (!own || !machines.some((one) => isSameMachine(own, one)))
+  if (!own || !machines.some((member) => isSameMachine(own, member)))
     throw new Error(`this command must run on a control-plane node: use one of ${names.join(', ')}`);
   return { names, hasFailover: hasFailoverManagers(fleet) };
 }

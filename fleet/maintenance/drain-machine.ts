@@ -22,7 +22,7 @@ export interface DrainOptions extends MachinesOptions {
 /** Idempotent, even after an interruption. */
 export async function drainMachine(name: string, options: DrainOptions): Promise<void> {
   const progress = new Progress();
-  const control = await withCluster(options, async (records, client) => {
+  const controlPlane = await withCluster(options, async (records, client) => {
     const machine = await getMachine(name, records);
     const around = await getControlPlaneOf(machine, records, options);
     if (around?.hasFailover) await assertCanDrain(name, options);
@@ -35,9 +35,9 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     return around;
   });
   // The handover checks the other nodes again, because eviction may have taken hours.
-  if (control?.hasFailover) await progress.step('Handing over control-plane roles', () => handOver(name, options));
+  if (controlPlane?.hasFailover) await progress.step('Handing over control-plane roles', () => handOver(name, options));
   const verdict =
-    control && isFixedPrimary(name, control)
+    controlPlane && isFixedPrimary(name, controlPlane)
       ? `${name} is drained, but it runs the only Redis primary: while it is off, writes fail and pods are not replaced`
       : `${name} is drained and can be shut down`;
   progress.say(`${verdict}. To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`);
@@ -45,10 +45,10 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
 
 /** Resolves once the node has caught up, so that another control-plane node can be shut down. */
 export async function uncordonMachine(name: string, options: MachinesOptions): Promise<void> {
-  const control = await withCluster(options, async (records) =>
+  const controlPlane = await withCluster(options, async (records) =>
     getControlPlaneOf(await getMachine(name, records), records, options),
   );
-  if (control?.hasFailover) await waitForReplication(name, new FleetDirectory(options.fleet));
+  if (controlPlane?.hasFailover) await waitForReplication(name, new FleetDirectory(options.fleet));
   await withCluster(options, async (records, client) => {
     await setLeaving(name, false, records);
     await setCordoned(nodesOf(await getMachine(name, records)), false, client);

@@ -28,7 +28,7 @@ export async function assertCanDrain(name: string, options: MachinesOptions): Pr
   const directory = new FleetDirectory(options.fleet);
   const fleet = directory.read();
   const { value: machines } = await withCluster(options, (records) => records.machines());
-  const other = machines.find((one) => one.isLeaving && one.name !== name);
+  const other = machines.find((member) => member.isLeaving && member.name !== name);
   if (other)
     throw new Error(
       `${other.name} is already drained, and only one control-plane node can be drained at a time: run \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
@@ -104,7 +104,7 @@ async function waitForTakeover(name: string, directory: FleetDirectory): Promise
  * writes.
  */
 export async function waitForReplication(name: string, directory: FleetDirectory): Promise<void> {
-  const address = directory.read().controlMachines.find((one) => one.name === name)?.address;
+  const address = directory.read().controlMachines.find((member) => member.name === name)?.address;
   if (address === undefined) throw new Error(`${name} is not a control-plane node`);
   const onlineReplica = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
   const reportOf = (host: string) => runRedisCommand(directory, host, ['INFO']).catch(() => '');

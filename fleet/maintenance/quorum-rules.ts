@@ -23,30 +23,30 @@ export const controlPlaneOf = (fleet: Fleet): ControlPlaneMembers => ({
 });
 
 /** Without failover managers, the first node is always the primary, regardless of how many replicas it has. */
-export const isFixedPrimary = (name: string, control: ControlPlaneMembers): boolean =>
-  !control.hasFailover && control.names[0] === name;
+export const isFixedPrimary = (name: string, controlPlane: ControlPlaneMembers): boolean =>
+  !controlPlane.hasFailover && controlPlane.names[0] === name;
 
 /** `responding` lists the control-plane nodes that respond. A quorum needs both of the other two. */
 export function findDrainBlocker(
   name: string,
-  control: ControlPlaneMembers,
+  controlPlane: ControlPlaneMembers,
   responding: readonly string[],
 ): string | undefined {
-  const lost = control.names.find((other) => other !== name && !responding.includes(other));
-  if (!control.hasFailover || lost === undefined) return undefined;
+  const lost = controlPlane.names.find((other) => other !== name && !responding.includes(other));
+  if (!controlPlane.hasFailover || lost === undefined) return undefined;
   return `cannot take ${name} out of service: ${lost} is not responding, so the control plane would lose its quorum`;
 }
 
-export function findReplaceBlocker(name: string, control: ControlPlaneMembers): string | undefined {
-  if (!isFixedPrimary(name, control)) return undefined;
+export function findReplaceBlocker(name: string, controlPlane: ControlPlaneMembers): string | undefined {
+  if (!isFixedPrimary(name, controlPlane)) return undefined;
   const move = `to move it, run \`${commandLine('backup', ['FILE'])}\` there and \`${commandLine('restore', ['FILE'])}\` on another machine`;
   const recover = `; if it is lost, run \`${commandLine('store', ['recover'])}\` on another control-plane node`;
-  return `cannot replace ${name}, which runs the cluster's only Redis primary: ${move}${control.names.length > 1 ? recover : ''}`;
+  return `cannot replace ${name}, which runs the cluster's only Redis primary: ${move}${controlPlane.names.length > 1 ? recover : ''}`;
 }
 
-export function findRemoveBlocker(name: string, control: ControlPlaneMembers): string | undefined {
-  if (isFixedPrimary(name, control)) return `cannot remove ${name}: it runs the cluster's only Redis primary`;
-  if (!control.hasFailover || !control.names.includes(name)) return undefined;
+export function findRemoveBlocker(name: string, controlPlane: ControlPlaneMembers): string | undefined {
+  if (isFixedPrimary(name, controlPlane)) return `cannot remove ${name}: it runs the cluster's only Redis primary`;
+  if (!controlPlane.hasFailover || !controlPlane.names.includes(name)) return undefined;
   return `cannot remove ${name}: with fewer than ${CONTROL_PLANE_NODES_MAX} control-plane nodes, the cluster could not tolerate a failure. Use \`${commandLine('machines', ['replace', name])}\` instead`;
 }
 
@@ -56,19 +56,19 @@ export function findRemoveBlocker(name: string, control: ControlPlaneMembers): s
  */
 export function findRecoveryBlocker(fleet: Fleet, answers: ReadonlyMap<string, Fleet>): string | undefined {
   const { machine } = fleet;
-  const control = controlPlaneOf(fleet);
+  const controlPlane = controlPlaneOf(fleet);
   if (!localControlPlaneNode(fleet))
     return `${machine} is a worker node: run this command on a surviving control-plane node`;
-  if (control.names.length === 1)
+  if (controlPlane.names.length === 1)
     return `${machine} is already the only control-plane node: there is nothing to recover`;
   const ahead = findExcludingPeer(fleet, answers);
   if (ahead !== undefined)
     return `${ahead} reports that ${machine} is no longer part of the cluster: run \`${commandLine('reset')}\` here and join again`;
   const [responding] = answers.keys();
   if (responding === undefined) return undefined;
-  if (control.hasFailover)
+  if (controlPlane.hasFailover)
     return `recovery is not needed: ${responding} is responding, and two of three control-plane nodes form a quorum. Replace the failed node with \`${commandLine('machines', ['replace', 'NAME'])}\``;
-  const primary = [machine, ...answers.keys()].find((name) => isFixedPrimary(name, control));
+  const primary = [machine, ...answers.keys()].find((name) => isFixedPrimary(name, controlPlane));
   return (
     primary &&
     `recovery is not needed: ${primary} runs the Redis primary, and ${primary === machine ? responding : 'it'} is responding`

@@ -30,9 +30,9 @@ function memberPermissions(cluster: string, member: Member, allowChaos: boolean)
   return identities.map((identity) => getBusPermissions(cluster, identity, { allowChaos })).reduce(mergePermissions);
 }
 
-const mergePermissions = (one: BusPermissions, other: BusPermissions): BusPermissions => ({
-  publish: { allow: [...new Set([...one.publish.allow, ...other.publish.allow])] },
-  subscribe: { allow: [...new Set([...one.subscribe.allow, ...other.subscribe.allow])] },
+const mergePermissions = (first: BusPermissions, other: BusPermissions): BusPermissions => ({
+  publish: { allow: [...new Set([...first.publish.allow, ...other.publish.allow])] },
+  subscribe: { allow: [...new Set([...first.subscribe.allow, ...other.subscribe.allow])] },
 });
 
 function user(id: string, publicKey: string, { publish, subscribe }: BusPermissions): string {

@@ -22,7 +22,7 @@ type SubnetTest = (address: string) => boolean;
 export const withAddress = (fleet: Fleet, node: string, address: string): Fleet => ({
   ...fleet,
   revision: undefined, // The node sets it again when it has read the records.
-  controlMachines: fleet.controlMachines.map((one) => (one.name === node ? { ...one, address } : one)),
+  controlMachines: fleet.controlMachines.map((member) => (member.name === node ? { ...member, address } : member)),
 });
 
 /** The virtual IPs move to `device`, the interface that has the new address. */
@@ -39,7 +39,7 @@ export function withOwnAddress(fleet: Fleet, change: AddressChange, device: stri
 }
 
 const sharedAddressesOf = ({ storeAddress, apiAddress }: Fleet): readonly string[] =>
-  [storeAddress, apiAddress].flatMap((one) => one?.address ?? []);
+  [storeAddress, apiAddress].flatMap((entry) => entry?.address ?? []);
 
 /** Returns the cause and the fix if the move is not allowed. `peers` holds the other control-plane nodes' responses. */
 export function findMoveProblem(
@@ -50,9 +50,9 @@ export function findMoveProblem(
 ): string | undefined {
   const { machine, controlMachines } = fleet;
   const { address } = change;
-  const given = [change.storeAddress, change.apiAddress].flatMap((one) => one ?? []);
+  const given = [change.storeAddress, change.apiAddress].flatMap((entry) => entry ?? []);
   const shared = sharedAddressesOf(withOwnAddress(fleet, change, ''));
-  const owner = controlMachines.find((one) => one.address === address && one.name !== machine);
+  const owner = controlMachines.find((member) => member.address === address && member.name !== machine);
   if (address.startsWith('127.')) return 'other machines cannot reach a loopback address. Specify another one';
   if (owner) return `that is the address of ${owner.name}. Specify another one`;
   if (new Set([address, ...shared]).size <= shared.length)
@@ -63,7 +63,7 @@ export function findMoveProblem(
   if (ahead !== undefined)
     return `${ahead} reports that this node was replaced or removed. Run \`${commandLine('reset')}\` here and join again`;
   const recover = `\`${commandLine('store', ['recover', '--address', address])}\``;
-  const outside = (hasFailoverManagers(fleet) ? shared : given).find((one) => !isOnSubnet(one));
+  const outside = (hasFailoverManagers(fleet) ? shared : given).find((entry) => !isOnSubnet(entry));
   if (outside !== undefined) {
     const fix = hasFailoverManagers(fleet)
       ? `Stay on that subnet, or, if all nodes have moved, run ${recover} on one and join the others again`
@@ -87,7 +87,7 @@ export function formatMoveInstructions(fleet: Fleet, kubeconfig: string, isOnSub
     hasFailoverManagers(fleet) && apiAddress
       ? `Kubeconfigs that use the virtual IP ${apiAddress.address} need no change.`
       : `${kubeconfig} is up to date. Copy it again, or change the server in existing kubeconfigs:\n\n  kubectl config set-cluster ${fleet.cluster} --server https://${address}:${ports.api}`;
-  const outside = sharedAddressesOf(fleet).filter((one) => !isOnSubnet(one));
+  const outside = sharedAddressesOf(fleet).filter((entry) => !isOnSubnet(entry));
   const flags = [address, '--store-address', 'ADDRESS', '--api-address', 'ADDRESS'];
   const shared = `The new subnet does not contain ${outside.join(' and ')}. Before you add control-plane nodes, run:\n\n  ${commandLine('change-address', flags)}`;
   const paragraphs = [

@@ -75,7 +75,8 @@ async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progre
   const publish = (hosts: readonly string[]) =>
     progress.step('Updating the address in the cluster', () => publishAddress(folder, address, hosts, clock));
   // The other nodes must know the address before this one restarts. Without them, only its own API can record it.
-  if (!hasStore) await publish(fleet.controlMachines.flatMap((one) => (peers.has(one.name) ? one.address : [])));
+  if (!hasStore)
+    await publish(fleet.controlMachines.flatMap((member) => (peers.has(member.name) ? member.address : [])));
   else if (peers.size > 0 && isRunning(fleet) && describeLostAddress(fleet) === undefined) await publish([LOOPBACK]);
   if (hasFailoverManagers(fleet))
     await progress.step('Updating the etcd member', () =>

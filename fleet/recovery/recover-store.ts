@@ -95,8 +95,8 @@ async function inspectLocalCopy(fleet: Fleet, directory: FleetDirectory, hasView
 function becomeOnlyControlPlaneNode(fleet: Fleet, directory: FleetDirectory): void {
   rmSync(path.join(fleet.data, 'voter'), { recursive: true, force: true });
   const { name, address } = localControlPlaneNode(fleet)!;
-  const machines = directory.readMachines().filter((one) => one.address === undefined || one.name === name);
-  directory.writeMachines(machines.map((one) => (one.name === name ? { ...one, address } : one)));
+  const machines = directory.readMachines().filter((member) => member.address === undefined || member.name === name);
+  directory.writeMachines(machines.map((member) => (member.name === name ? { ...member, address } : member)));
   directory.isAuthoritative = true;
   directory.write({
     ...fleet,

@@ -59,7 +59,10 @@ async function changeClusterSettings(
   const directory = new FleetDirectory(options.fleet);
   const states = await nodeStates(directory);
   const all = states.flatMap(({ status }) => status?.settings ?? []);
-  const before = all.reduce((newest, one) => (isNewer(one, newest) ? one : newest), directory.readSettings());
+  const before = all.reduce(
+    (newest, candidate) => (isNewer(candidate, newest) ? candidate : newest),
+    directory.readSettings(),
+  );
   const values = apply(before);
   const changed = changedFlags(before, values);
   if (changed.length === 0) return progress.say('These settings are already applied.');

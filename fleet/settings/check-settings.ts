@@ -84,7 +84,7 @@ async function checkGateway(options: GatewayOptions, context: ProcessContext): P
     throw new Error(
       `--audit-log-path ${log}: hosts and gateways write only to their own directories; give a file name, such as audit.log`,
     );
-  for (const name of names?.split(',').map((one) => one.trim()) ?? [])
+  for (const name of names?.split(',').map((part) => part.trim()) ?? [])
     if (isIP(name) === 0 && dns1123Subdomain(name.toLowerCase().replace(/^\*\./, '')).length > 0)
       throw new Error(`--apiserver-cert-extra-sans: ${JSON.stringify(name)} is neither a DNS name nor an IP address`);
   if (options.auditWebhookBatchMaxWait !== undefined) parseBatchMaxWaitMs(options.auditWebhookBatchMaxWait);

@@ -16,7 +16,7 @@ export function workerSettings(settings: FleetSettings, { era = 0 }: Fleet, own:
 
 /** Hashes the values and files of each flag. */
 export function settingHashes(values: SettingValues): Readonly<Record<string, string>> {
-  const hashOf = (flag: string) => hash('sha256', JSON.stringify(pickSettings(values, (one) => one === flag)));
+  const hashOf = (flag: string) => hash('sha256', JSON.stringify(pickSettings(values, (key) => key === flag)));
   return Object.fromEntries(Object.keys(values.flags).map((flag) => [flag, hashOf(flag)]));
 }
 

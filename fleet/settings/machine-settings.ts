@@ -87,6 +87,6 @@ export function nodePatch({ metadata, spec }: NodeFields, before: SettingFlags, 
   // Changing another setting must not restore a startup taint that a controller has removed.
   if (listOf(before, '--node-taints') === listOf(after, '--node-taints')) return patch;
   const own = [...taintsOf(before), ...taintsOf(after)];
-  const others = (spec?.taints ?? []).filter((taint) => !own.some((one) => isSameTaint(one, taint)));
+  const others = (spec?.taints ?? []).filter((taint) => !own.some((ownTaint) => isSameTaint(ownTaint, taint)));
   return { ...patch, spec: { taints: [...others, ...taintsOf(after)] } };
 }

@@ -18,7 +18,7 @@ export function nodeStates(directory: FleetDirectory): Promise<readonly NodeStat
   const fleet = directory.read();
   const own = localControlPlaneNode(fleet);
   if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
-  const states = [own, ...fleet.controlMachines.filter((one) => one !== own)].map(({ name, address }) =>
+  const states = [own, ...fleet.controlMachines.filter((member) => member !== own)].map(({ name, address }) =>
     fetchStatus(directory, address).then(
       (status): NodeState => ({ name, address, status }),
       (error: Error) => ({ name, address, error: error.message, isOutdated: error instanceof SettingsNotServedError }),

@@ -35,7 +35,7 @@ export function mergeSettings(base: SettingValues, changes: SettingValues): Sett
 
 /** The flags whose values or files differ. */
 export function changedFlags(before: SettingValues, after: SettingValues): readonly string[] {
-  const only = (values: SettingValues, flag: string) => pickSettings(values, (one) => one === flag);
+  const only = (values: SettingValues, flag: string) => pickSettings(values, (key) => key === flag);
   const all = Object.keys({ ...before.flags, ...after.flags });
   return all.filter((flag) => !deepEqual(only(before, flag), only(after, flag)));
 }

@@ -88,7 +88,9 @@ export function settingCatalog(): ReadonlyMap<string, Setting> {
   const settings = new Map<string, Setting>();
   // The first definition wins: `node` has the defaults of a fleet's agents, and the help of `up` omits "must match on
   // all".
-  for (const option of [commands.node, commands.up, commands.host, commands.gateway].flatMap((one) => one.options)) {
+  for (const option of [commands.node, commands.up, commands.host, commands.gateway].flatMap(
+    (command) => command.options,
+  )) {
     const flag = option.long!;
     const roles = processRoles.filter((role) => commands[role].options.some(({ long }) => long === flag));
     if (roles.length === 0 || settings.has(flag) || flag in excludedFlags || flag in flagAliases) continue;

@@ -20,7 +20,7 @@ export async function handleSettingsRequest(
   const { method, url = '', headers } = request;
   const [, name] = /^\/settings\/nodes\/(.+)$/.exec(url) ?? [];
   if (method === 'GET' && name !== undefined) {
-    const machine = directory.readMachines().find((one) => one.name === name);
+    const machine = directory.readMachines().find((candidate) => candidate.name === name);
     if (!machine) return rejection(404, 'machine not found');
     return [200, workerSettings(directory.readSettings(), directory.read(), machine.settings)];
   }

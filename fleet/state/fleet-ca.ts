@@ -75,7 +75,7 @@ const storedPem = (directory: FleetDirectory, name: 'ca' | 'certificate'): strin
 
 /** Every node's certificate includes the virtual IPs, because they can move to any node at any time. */
 function namesOf(fleet: Fleet) {
-  const shared = [fleet.storeAddress, fleet.apiAddress].flatMap((one) => one?.address ?? []);
+  const shared = [fleet.storeAddress, fleet.apiAddress].flatMap((entry) => entry?.address ?? []);
   const own = localControlPlaneNode(fleet)?.address ?? [];
   return { dnsNames: ['localhost', fleet.machine], addresses: [...new Set(['127.0.0.1', own, shared].flat())] };
 }

@@ -65,7 +65,7 @@ export class FleetRecords {
   async setControlMachines(wanted: readonly MachineRecord[]): Promise<void> {
     const { value: existing } = await this.machines();
     for (const { name, address } of existing)
-      if (address !== undefined && !wanted.some((one) => one.name === name)) await this.deleteMachine(name);
+      if (address !== undefined && !wanted.some((machine) => machine.name === name)) await this.deleteMachine(name);
     for (const machine of wanted) {
       if (JSON.stringify(existing.find(({ name }) => name === machine.name)) === JSON.stringify(machine)) continue;
       await this.remove(machineSecretName(machine.name));

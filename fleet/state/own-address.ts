@@ -35,5 +35,5 @@ export const cidrOf = (own: string): string => localAddresses().find(({ address 
 /** The interface that has `address`. Virtual IPs are added to the same interface. */
 export function interfaceOf(address: string): string {
   const all = Object.entries(networkInterfaces());
-  return all.find(([, list]) => list?.some((one) => one.address === address))?.[0] ?? 'eth0';
+  return all.find(([, list]) => list?.some((entry) => entry.address === address))?.[0] ?? 'eth0';
 }

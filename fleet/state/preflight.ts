@@ -2,6 +2,6 @@
 export function assertNoProblems(problems: readonly string[]): void {
   if (problems.length > 0)
     throw new Error(
-      `preflight checks failed, and no changes were made:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
+      `preflight checks failed, and no changes were made:\n${problems.map((problem) => `  - ${problem}`).join('\n')}`,
     );
 }

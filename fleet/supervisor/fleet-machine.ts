@@ -219,7 +219,7 @@ export class FleetMachine {
       return this.#syncRecords(records);
     }
     const own = localControlPlaneNode(this.#fleet);
-    if (own && found.value.some((one) => isSameMachine(own, one))) await this.#applyRecords(found);
+    if (own && found.value.some((member) => isSameMachine(own, member))) await this.#applyRecords(found);
     else this.life.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
     return found;
   }

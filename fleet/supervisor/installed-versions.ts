@@ -14,7 +14,7 @@ import { settingCatalog } from '../settings/setting-flags.js';
 const bundle = path.join('build', 'bundle');
 /** The bundle's entry points: the main process and its child process. */
 const entries = ['main.js', 'root-worker.js'];
-const others = [path.join('build', 'schemas', 'openapi', 'generated')];
+const extraPaths = [path.join('build', 'schemas', 'openapi', 'generated')];
 
 interface VersionSelection {
   readonly current: string;
@@ -108,7 +108,7 @@ function makeWorldReadable(directory: string): void {
 function copyBundle(from: string, to: string): void {
   for (const name of chunksOf(from)) copyFileSync(path.join(from, name), path.join(to, bundle, name));
   const root = path.resolve(from, '..', '..');
-  for (const name of others) cpSync(path.join(root, name), path.join(to, name), { recursive: true });
+  for (const name of extraPaths) cpSync(path.join(root, name), path.join(to, name), { recursive: true });
   const node = path.join(to, 'node');
   try {
     linkSync(process.execPath, node); // A package upgrade replaces the directory entry, not the file.

@@ -50,25 +50,25 @@ export class ProcessLauncher implements Launcher {
     if (owner) chownSync(own, owner.uid, owner.gid);
   }
 
-  start(program: ProcessSpec): RunningProcess {
-    this.log(`${program.name}: ${STARTING}`);
+  start(spec: ProcessSpec): RunningProcess {
+    this.log(`${spec.name}: ${STARTING}`);
     try {
-      this.writeFiles(program);
+      this.writeFiles(spec);
     } catch (error) {
       // A full disk must not stop the other processes. The supervisor retries this one.
       return { exited: Promise.resolve((error as Error).message), kill: () => {}, reload: async () => {} };
     }
-    const [command, ...args] = withUser(program);
+    const [command, ...args] = withUser(spec);
     const child = spawn(command!, args, {
-      cwd: path.join(this.folder, program.name),
+      cwd: path.join(this.folder, spec.name),
       detached: true, // Ctrl-C must reach only this process, which stops the others in order.
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       env: { ...process.env, [READY_FD_VARIABLE]: '3' },
     });
     for (const stream of [child.stdout!, child.stderr!])
-      createInterface(stream).on('line', (line) => this.log(`${program.name}: ${line}`));
+      createInterface(stream).on('line', (line) => this.log(`${spec.name}: ${line}`));
     createInterface(child.stdio[3] as Readable).on('line', (line) => {
-      if (isReadyNotification(line)) this.onReady(program.name);
+      if (isReadyNotification(line)) this.onReady(spec.name);
     });
     return {
       exited: waitForExit(child),
@@ -95,9 +95,9 @@ async function waitForExit(child: ChildProcess): Promise<string> {
   }
 }
 
-async function reload(child: ChildProcess, { reload: how }: ProcessSpec): Promise<void> {
-  if (how === 'SIGHUP') return void child.kill(how);
-  const [command, ...args] = how ?? [];
+async function reload(child: ChildProcess, { reload: method }: ProcessSpec): Promise<void> {
+  if (method === 'SIGHUP') return void child.kill(method);
+  const [command, ...args] = method ?? [];
   if (command !== undefined) await run(command, args, { timeout: reloadDeadlineMs });
 }
 

@@ -71,9 +71,9 @@ export function findExcludingPeer(fleet: Fleet, others: ReadonlyMap<string, Flee
   if (!own) return undefined;
   const later = [...others].find(([, theirs]) => eraOf(theirs) > eraOf(fleet));
   const without = [...others].filter(
-    ([, theirs]) => eraOf(theirs) === eraOf(fleet) && !theirs.controlMachines.some((one) => isSameNode(own, one)),
+    ([, theirs]) => eraOf(theirs) === eraOf(fleet) && !theirs.controlMachines.some((member) => isSameNode(own, member)),
   );
-  const withSuccessor = without.find(([, theirs]) => theirs.controlMachines.some((one) => succeeds(one, own)));
+  const withSuccessor = without.find(([, theirs]) => theirs.controlMachines.some((member) => succeeds(member, own)));
   return (later ?? withSuccessor ?? without[1])?.[0];
 }
 
@@ -81,5 +81,5 @@ export function findExcludingPeer(fleet: Fleet, others: ReadonlyMap<string, Flee
 const isSameNode = (own: ControlPlaneNode, other: ControlPlaneNode): boolean =>
   isSameMachine(own, other) || (own.name === other.name && own.since !== undefined && own.since === other.since);
 
-const succeeds = (one: ControlPlaneNode, other: ControlPlaneNode): boolean =>
-  one.name === other.name && one.since !== undefined && other.since !== undefined && one.since > other.since;
+const succeeds = (node: ControlPlaneNode, other: ControlPlaneNode): boolean =>
+  node.name === other.name && node.since !== undefined && other.since !== undefined && node.since > other.since;

@@ -119,15 +119,15 @@ class SupervisedProcess {
     const running = launcher.start(this.spec);
     const startedMs = clock.monotonic();
     this.#running = running;
-    void running.exited.then((how) => {
+    void running.exited.then((exit) => {
       if (this.#running !== running) return; // It was stopped deliberately.
       this.#running = undefined;
       if (clock.monotonic() - startedMs >= stableRunMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();
-      say(`${this.spec.name} exited (${how}); restarting in ${delayMs / 1000} s`);
+      say(`${this.spec.name} exited (${exit}); restarting in ${delayMs / 1000} s`);
       this.#restartTimer = clock.after(delayMs, () => this.#start());
     });
   }
 }
 
-const isSame = (one: ProcessSpec, other: ProcessSpec): boolean => JSON.stringify(one) === JSON.stringify(other);
+const isSame = (spec: ProcessSpec, other: ProcessSpec): boolean => JSON.stringify(spec) === JSON.stringify(other);

@@ -69,13 +69,13 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
  * An unavailable store does not block the switch, because the other version may be what fixes it. Processes also check
  * the format at startup.
  */
-async function assertSupportsFormat(name: string, its: Release, options: UpgradeOptions): Promise<void> {
+async function assertSupportsFormat(name: string, release: Release, options: UpgradeOptions): Promise<void> {
   const format = await withFormat(storeAccess(options), (store) => store.inUse()).catch(() => undefined);
   if (format === undefined) return;
   const reason =
-    format > its.format
-      ? `uses storage format ${format}, but version ${name} supports formats only up to ${its.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`
-      : findFormatMismatch(format, its);
+    format > release.format
+      ? `uses storage format ${format}, but version ${name} supports formats only up to ${release.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`
+      : findFormatMismatch(format, release);
   if (reason !== undefined) throw new Error(`no changes were made: the cluster ${reason}`);
 }
 

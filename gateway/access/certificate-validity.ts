@@ -30,9 +30,9 @@ export class CertificateValidity {
     const entry = cache.get(USER_REGISTRY.key);
     if (entry === this.#seen) return;
     this.#seen = entry;
-    const people = [...readRegisteredUsers(entry?.object).values()];
+    const users = [...readRegisteredUsers(entry?.object).values()];
     this.#refusedBeforeMs = new Map(
-      people.flatMap(({ name, refusedBefore }) => (refusedBefore ? [[name, Date.parse(refusedBefore)]] : [])),
+      users.flatMap(({ name, refusedBefore }) => (refusedBefore ? [[name, Date.parse(refusedBefore)]] : [])),
     );
   }
 }

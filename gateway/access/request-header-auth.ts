@@ -32,7 +32,7 @@ function linesOf(raw: readonly string[]): readonly Line[] {
 export function userFromHeaders(names: RequestHeaderNames, raw: readonly string[]): User | undefined {
   const lines = linesOf(raw);
   const valuesOf = (wanted: readonly string[]) =>
-    wanted.flatMap((one) => lines.flatMap(([name, value]) => (name === one && value !== '' ? value : [])));
+    wanted.flatMap((header) => lines.flatMap(([name, value]) => (name === header && value !== '' ? value : [])));
   const [name] = valuesOf(names.user);
   if (name === undefined) return undefined;
   const extra = new Map<string, string[]>();

@@ -16,21 +16,21 @@ const OPERATORS: Partial<Record<Operator, string>> = {
   '!': 'DoesNotExist',
 };
 
-const ofFields = (text: string): readonly Requirement[] =>
+const fieldRequirements = (text: string): readonly Requirement[] =>
   parseFieldSelector(text).map(({ field, equal, value }) => ({
     key: field,
     operator: equal ? 'In' : 'NotIn',
     values: [value],
   }));
 
-const ofLabels = (text: string): readonly Requirement[] =>
+const labelRequirements = (text: string): readonly Requirement[] =>
   parseLabelSelector(text).flatMap(({ key, operator: given, values }) => {
     const operator = OPERATORS[given];
     return operator === undefined ? [] : [{ key, operator, ...(values.length > 0 && { values }) }];
   });
 
 /** An invalid selector is omitted, so the broader, unrestricted request is authorized. */
-function given(
+function parseIfValid(
   read: (text: string) => readonly Requirement[],
   text = '',
 ): { requirements: readonly Requirement[] } | undefined {
@@ -45,8 +45,8 @@ function given(
 
 export function selectorRequirements(selectors: { readonly fieldSelector?: string; readonly labelSelector?: string }) {
   const [fieldSelector, labelSelector] = [
-    given(ofFields, selectors.fieldSelector),
-    given(ofLabels, selectors.labelSelector),
+    parseIfValid(fieldRequirements, selectors.fieldSelector),
+    parseIfValid(labelRequirements, selectors.labelSelector),
   ];
   return { ...(fieldSelector && { fieldSelector }), ...(labelSelector && { labelSelector }) };
 }

@@ -22,8 +22,8 @@ export const firstPemOf = ({ firstPem, certificatePem }: StoredCa): string => fi
 
 /** Whether one of the CAs in the PEM bundle signed the certificate. */
 export const isSignedByOneOf = (certificate: X509Certificate, pem: string): boolean =>
-  certificatesIn(pem).some((one) => certificate.verify(new X509Certificate(one).publicKey));
+  certificatesIn(pem).some((encoded) => certificate.verify(new X509Certificate(encoded).publicKey));
 
 /** Whether a previously trusted CA key is missing from `afterPem`. Relies on CA certificates being self-signed. */
 export const removesTrustedCa = (beforePem: string, afterPem: string): boolean =>
-  certificatesIn(beforePem).some((one) => !isSignedByOneOf(new X509Certificate(one), afterPem));
+  certificatesIn(beforePem).some((encoded) => !isSignedByOneOf(new X509Certificate(encoded), afterPem));

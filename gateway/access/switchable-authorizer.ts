@@ -55,7 +55,7 @@ export class SwitchableAuthorizer implements Authorizer {
     if (decision.allowed || this.areOn) return decision;
     const open = this.#open.authorize(attributes);
     if (open.allowed && !attributes.isQuestion)
-      this.#denials?.note({ who: attributes.user.name, what: whatOf(attributes), why: 'no role allows it' });
+      this.#denials?.note({ who: attributes.user.name, what: describeRequest(attributes), why: 'no role allows it' });
     return open;
   }
 
@@ -65,7 +65,7 @@ export class SwitchableAuthorizer implements Authorizer {
 }
 
 /** Describes a request, e.g. `list pods in shop`. Object names are omitted, because roles rarely list them. */
-function whatOf({ verb, group, resource, subresource, namespace, path }: AccessAttributes): string {
+function describeRequest({ verb, group, resource, subresource, namespace, path }: AccessAttributes): string {
   if (path !== undefined) return `${verb} ${path.slice(0, PATH_LENGTH_MAX)}`;
   const type = `${resource}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`;
   return `${verb} ${type}${namespace ? ` in ${namespace}` : ''}`;

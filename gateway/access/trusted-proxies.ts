@@ -30,7 +30,7 @@ export class TrustedProxies {
 
   /** Replaces the trusted CAs, also for open connections. Throws if the PEM contains no certificate. */
   trust(pem: string): void {
-    const certificates = certificatesIn(pem).map((one) => new X509Certificate(one));
+    const certificates = certificatesIn(pem).map((encoded) => new X509Certificate(encoded));
     if (certificates.length === 0) throw new Error('no certificate found');
     this.#cas = certificates;
     for (const listener of this.#listeners) listener();
@@ -46,7 +46,8 @@ export class TrustedProxies {
    * signed the certificate.
    */
   clientOf(certificate: X509Certificate, commonName: string, userCaPem: string): ProxyClient | undefined {
-    if (certificatesIn(userCaPem).some((one) => isSignedBy(certificate, new X509Certificate(one)))) return undefined;
+    if (certificatesIn(userCaPem).some((encoded) => isSignedBy(certificate, new X509Certificate(encoded))))
+      return undefined;
     return new ProxyClient(this, certificate, commonName);
   }
 
@@ -91,7 +92,7 @@ export class ProxyClient {
     if (this.#judgedBy !== authorities) {
       this.#judgedBy = authorities;
       this.#isTrusted =
-        this.proxies.isAllowed(this.commonName) && authorities.some((one) => isSignedBy(this.certificate, one));
+        this.proxies.isAllowed(this.commonName) && authorities.some((ca) => isSignedBy(this.certificate, ca));
     }
     return this.#isTrusted ? this.proxies.userIn(raw, Date.parse(this.certificate.validTo)) : UNIDENTIFIED;
   }

@@ -74,6 +74,6 @@ function userIn(review: unknown): User | undefined {
 
 function textsIn(value: unknown, what: string): readonly string[] {
   const all: readonly unknown[] = [value ?? []].flat();
-  if (all.every((one) => typeof one === 'string')) return all;
+  if (all.every((item) => typeof item === 'string')) return all;
   throw new Error(`the user's ${what} must be strings`);
 }

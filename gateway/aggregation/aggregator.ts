@@ -52,7 +52,9 @@ export class Aggregator {
     const [, root = '', group = '', version = ''] = requestedPath.split('/', 4);
     const api = root === 'apis' ? apis.of(`${group}/${version}`) : undefined;
     if (!api) return undefined;
-    const own = this.catalog.groupVersions.find((one) => one.group === group && one.version === version);
+    const own = this.catalog.groupVersions.find(
+      (candidate) => candidate.group === group && candidate.version === version,
+    );
     return !own || isTakenOver(own, api) ? api : undefined;
   }
 

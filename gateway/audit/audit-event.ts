@@ -68,7 +68,7 @@ function objectRef({ path, ...attributes }: AuditAttributes, sent: SentIdentity)
   };
 }
 
-const shortened = (text: string): string =>
+const truncate = (text: string): string =>
   text.length > USER_AGENT_MAX ? `${text.slice(0, USER_AGENT_MAX)}...TRUNCATED` : text;
 
 /** The result ends with a newline. */
@@ -86,7 +86,7 @@ export function auditLine(event: AuditEvent): string {
     impersonatedUser: impersonated && userInfo(impersonated),
     authenticationMetadata: constraint ? { impersonationConstraint: constraint } : undefined,
     sourceIPs: sourceIps.length > 0 ? sourceIps : undefined,
-    userAgent: userAgent ? shortened(userAgent) : undefined,
+    userAgent: userAgent ? truncate(userAgent) : undefined,
     objectRef: objectRef(event.asked, event.identity),
     responseStatus: status && { metadata: {}, ...status },
   });

@@ -39,7 +39,7 @@ export class AuditedApi implements RequestHandler {
     const audit = this.#begun(request);
     const response = await this.api.handle({ ...request, audit });
     const headers = { ...response.headers, 'audit-id': audit.id };
-    if (response.run) return { ...(await streamed(response, audit)), headers };
+    if (response.run) return { ...(await auditStream(response, audit)), headers };
     await audit.answered(response);
     return { ...response, headers };
   }
@@ -62,7 +62,7 @@ export class AuditedApi implements RequestHandler {
   }
 }
 
-async function streamed(response: StreamResponse, audit: AuditedRequest): Promise<StreamResponse> {
+async function auditStream(response: StreamResponse, audit: AuditedRequest): Promise<StreamResponse> {
   await audit.started({ code: response.status });
   return {
     ...response,

@@ -28,7 +28,7 @@ function matchesRequest(rule: AuditRule, attributes: AuditAttributes): boolean {
   if (verbs.length > 0 && !verbs.includes(verb)) return false;
   if (namespaces.length + resources.length > 0) {
     if (path !== undefined || (namespaces.length > 0 && !namespaces.includes(namespace))) return false;
-    return resources.length === 0 || resources.some((one) => isAmong(one, attributes));
+    return resources.length === 0 || resources.some((resource) => isAmong(resource, attributes));
   }
   return nonResourceURLs.length === 0 || (path !== undefined && nonResourceURLs.some((url) => isBelow(url, path)));
 }
@@ -43,6 +43,6 @@ function isAmong(audited: AuditedResources, { group, resource, subresource, name
   if (resourceNames.length > 0 && !resourceNames.includes(name)) return false;
   const whole = subresource ? `${resource}/${subresource}` : resource;
   // As in Kubernetes, `pods/*` also matches `pods`.
-  const meant = ['*', whole, `${resource}/*`, ...(subresource ? [`*/${subresource}`] : [])];
-  return resources.some((one) => meant.includes(one));
+  const matching = ['*', whole, `${resource}/*`, ...(subresource ? [`*/${subresource}`] : [])];
+  return resources.some((pattern) => matching.includes(pattern));
 }

@@ -56,7 +56,7 @@ export function aggregatedBody(
   );
   const items = [...groups].map(([name, some]) => {
     const metadata = { name, creationTimestamp: null };
-    return { metadata, versions: some.map((one) => versionItem(catalog, one, remote)) };
+    return { metadata, versions: some.map((groupVersion) => versionItem(catalog, groupVersion, remote)) };
   });
   return { kind: 'APIGroupDiscoveryList', apiVersion: `apidiscovery.k8s.io/${version}`, metadata: {}, items };
 }

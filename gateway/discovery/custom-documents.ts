@@ -73,7 +73,7 @@ export class CustomDocuments {
     const custom = kinds.filter((kind) => kind.custom);
     if (custom.length === 0 && others.length === 0) return undefined;
     if (this.#whole?.kinds !== kinds || !isSame(this.#whole.others, others))
-      this.#whole = { kinds, others, document: merged([contentsOf(custom, 2), ...others]) };
+      this.#whole = { kinds, others, document: mergeDocuments([contentsOf(custom, 2), ...others]) };
     return this.#whole.document;
   }
 
@@ -142,7 +142,7 @@ const definitionsStart = Buffer.from('},"definitions":{');
  * Splices text instead of parsing the prebuilt document, which is megabytes long. Relies on `definitions` following
  * `paths`.
  */
-async function merged(parts: readonly DocumentPart[]): Promise<OpenApiDocument> {
+async function mergeDocuments(parts: readonly DocumentPart[]): Promise<OpenApiDocument> {
   const base = openApiDocument('v2')!;
   const all = (['paths', 'definitions'] as const).map((name) => Object.assign({}, ...parts.map((part) => part[name])));
   const more = all.map((members) => Buffer.from(`,${JSON.stringify(members).slice(1, -1)}`));

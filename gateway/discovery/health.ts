@@ -52,12 +52,12 @@ export class HealthChecks {
     const results = await Promise.all(selected.map((check) => resultOf(check, excluded.has(check.name))));
     for (const result of results)
       if (!result.isExcluded) this.results.observe(result.name, endpoint, result.failure === undefined);
-    const isWell = results.every(({ failure }) => failure === undefined);
-    if (isWell && !query.has('verbose')) return textResponse(200, 'ok');
+    const isHealthy = results.every(({ failure }) => failure === undefined);
+    if (isHealthy && !query.has('verbose')) return textResponse(200, 'ok');
     const unknown = [...excluded].filter((wanted) => !this.#checks.some((check) => check.name === wanted)).sort();
     const lines = [...results.map((result) => lineOf(result)), ...unknownLines(unknown)];
-    const verdict = isWell ? `${endpoint} check passed` : `${endpoint} check failed`;
-    return textResponse(isWell ? 200 : 500, `${[...lines, verdict].join('\n')}\n`);
+    const verdict = isHealthy ? `${endpoint} check passed` : `${endpoint} check failed`;
+    return textResponse(isHealthy ? 200 : 500, `${[...lines, verdict].join('\n')}\n`);
   }
 
   async #one(name: string): Promise<ApiResponse> {

@@ -64,9 +64,14 @@ export class Classifier {
     let byResource = this.#known.get(user);
     const known = byResource?.get(resource);
     if (known)
-      for (const one of known)
-        if (one.verb === verb && one.group === group && one.subresource === subresource && one.namespace === namespace)
-          return one.flow;
+      for (const schema of known)
+        if (
+          schema.verb === verb &&
+          schema.group === group &&
+          schema.subresource === subresource &&
+          schema.namespace === namespace
+        )
+          return schema.flow;
     const flow = this.#find(attributes);
     if (!byResource || byResource.size >= CACHED_MAX) this.#known.set(user, (byResource = new Map()));
     const others = known && known.length < CACHED_MAX ? known : [];

@@ -59,10 +59,10 @@ export class Fairness {
     const [schemas, levels] = stored.map((cache) => cache.list().map(({ object }) => object));
     this.#classifier = new Classifier(schemas!, levels!, this.counts);
     const all = new Map<string, PriorityLevel>(
-      [...MANDATORY_LEVELS, ...levels!].map((one) => [one.metadata.name, one]),
+      [...MANDATORY_LEVELS, ...levels!].map((level) => [level.metadata.name, level]),
     );
     const limits = seatLimits([...all.values()], this.seatsMax);
-    this.#limits = new Map(limits.map((one) => [one.name, one]));
+    this.#limits = new Map(limits.map((limit) => [limit.name, limit]));
     this.seats.setLimits(limits);
     return true;
   }

@@ -11,7 +11,7 @@ function hashOf(text: string): number {
 }
 
 /** The output function of splitmix32, a pseudo-random generator. */
-function mixed(state: number): number {
+function splitMix(state: number): number {
   let next = Math.imul(state ^ (state >>> 16), 0x21f0aaad);
   next = Math.imul(next ^ (next >>> 15), 0x735a2d97);
   return (next ^ (next >>> 15)) >>> 0;
@@ -23,7 +23,7 @@ export function shuffleShard(flow: string, queues: number, handSize: number): re
   let state = hashOf(flow);
   while (hand.size < Math.min(handSize, queues)) {
     state = (state + 0x9e3779b9) | 0;
-    hand.add(mixed(state) % queues);
+    hand.add(splitMix(state) % queues);
   }
   return [...hand];
 }

@@ -55,7 +55,7 @@ export class WaitingQueues {
   add(request: SeatRequest, queuing: Queuing, giveUp: (waiter: Waiter) => void): Waiter | undefined {
     const { flow, seats } = request;
     const hand = shuffleShard(flow, queuing.queues, queuing.handSize).map((number) => this.#queue(number));
-    const queue = hand.reduce((best, one) => (one.seats < best.seats ? one : best));
+    const queue = hand.reduce((best, candidate) => (candidate.seats < best.seats ? candidate : best));
     if (queue.waiters.length >= queuing.queueLengthLimit) return undefined;
     if (queue.waiters.length === 0) queue.hadMs = Math.max(queue.hadMs, this.#servedMs);
     const waiter: Waiter = { request, seats, queue, startedMs: 0 };
@@ -121,5 +121,5 @@ export class WaitingQueues {
 }
 
 /** Orders by the queues' virtual time, then by the requests' seats. */
-const isBefore = (one: Waiter, other: Waiter): boolean =>
-  one.queue.hadMs === other.queue.hadMs ? one.seats < other.seats : one.queue.hadMs < other.queue.hadMs;
+const isBefore = (waiter: Waiter, other: Waiter): boolean =>
+  waiter.queue.hadMs === other.queue.hadMs ? waiter.seats < other.seats : waiter.queue.hadMs < other.queue.hadMs;

@@ -35,7 +35,7 @@ function headersOf({ status, headers, flowHeaders }: ApiResponse, request: Incom
   for (const name in headers) {
     const value = headers[name];
     if (typeof value === 'string') list.push(name, value);
-    else if (value !== undefined) for (const one of value) list.push(name, one);
+    else if (value !== undefined) for (const item of value) list.push(name, item);
   }
   return list;
 }

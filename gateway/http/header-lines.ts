@@ -15,7 +15,7 @@ const SMALL = 0x20;
  * need to check only that header.
  */
 export function withOwnLines<H extends RequestHeaders>(headers: H, raw: readonly string[]): H {
-  for (let i = 0; i < raw.length; i += 2) if (isOfImpersonation(raw[i]!)) return separated(headers, raw);
+  for (let i = 0; i < raw.length; i += 2) if (isOfImpersonation(raw[i]!)) return separateHeaders(headers, raw);
   return headers;
 }
 
@@ -23,7 +23,7 @@ export function withOwnLines<H extends RequestHeaders>(headers: H, raw: readonly
 const isOfImpersonation = (name: string): boolean =>
   name.length > PREFIX.length && (name.charCodeAt(0) | SMALL) === FIRST_LETTER && name.toLowerCase().startsWith(PREFIX);
 
-function separated<H extends RequestHeaders>(headers: H, raw: readonly string[]): H {
+function separateHeaders<H extends RequestHeaders>(headers: H, raw: readonly string[]): H {
   const names = Object.keys(headers).filter((name) => name.startsWith(PREFIX));
   const lines = names.map((name) => [name, raw.filter((_, i) => i % 2 === 1 && raw[i - 1]!.toLowerCase() === name)]);
   return { ...headers, [USER]: '', ...Object.fromEntries(lines) };

@@ -35,8 +35,8 @@ export async function waitForKnown(cache: ResourceCache, text: string): Promise<
   if (isAhead) {
     // The client has seen this revision, so the store has it, even if its event has not arrived here.
     cache.fresh().catch(() => {});
-    const came = await cache.reached(version.revision, VERSION_WAIT_MS, version.storeGeneration);
-    if (!came) throw tooLarge(text, cache.resourceVersion);
+    const reached = await cache.reached(version.revision, VERSION_WAIT_MS, version.storeGeneration);
+    if (!reached) throw tooLarge(text, cache.resourceVersion);
   }
   if (!cache.isKnown(version.storeGeneration, version.revision))
     throw new GoneError(`too old resource version: ${text} (${cache.resourceVersion})`);

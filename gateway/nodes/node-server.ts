@@ -62,7 +62,7 @@ export class NodeServer implements RequestHandler {
   async upgrade(request: ApiRequest, socket: Duplex, head: Uint8Array): Promise<void> {
     const { pathname, searchParams } = urlOf(request);
     const user = await this.#admit(request, pathname);
-    const [, what = '', namespace = '', name = '', ...others] = partsOf(pathname);
+    const [, what = '', namespace = '', name = '', ...others] = splitPath(pathname);
     const subresource = Object.hasOwn(STREAMS, what) ? STREAMS[what] : undefined;
     if (!subresource) throw new MethodNotAllowedError();
     const { podStreams } = this.parts;
@@ -104,7 +104,7 @@ function urlOf({ target }: ApiRequest): URL {
   return url;
 }
 
-function partsOf(path: string): string[] {
+function splitPath(path: string): string[] {
   try {
     return path.split('/').map((part) => decodeURIComponent(part));
   } catch {

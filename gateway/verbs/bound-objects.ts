@@ -36,7 +36,7 @@ const BINDABLE = { pod, secret, node };
 export async function boundObjects(call: ResourceCall, reference: ObjectReference): Promise<BoundObjects> {
   const { apiVersion = '', kind = '', name = '', uid } = reference;
   const claims = Object.keys(BINDABLE) as (keyof typeof BINDABLE)[];
-  const claim = claims.find((one) => !apiVersion.includes('/') && BINDABLE[one].kind === kind);
+  const claim = claims.find((candidate) => !apiVersion.includes('/') && BINDABLE[candidate].kind === kind);
   if (!claim) {
     const groupVersion = apiVersion.includes('/') ? apiVersion : `/${apiVersion}`;
     throw new BadRequestError(`cannot bind token to object of type ${groupVersion}, Kind=${kind}`);

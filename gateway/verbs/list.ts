@@ -65,7 +65,7 @@ async function pageAt(
   }
 }
 
-async function continued(cache: ResourceCache, options: ListOptions): Promise<Listed> {
+async function continueList(cache: ResourceCache, options: ListOptions): Promise<Listed> {
   const { resourceVersion, after, sinceMs } = decodeContinue(options.continue);
   if (options.resourceVersion !== '' && options.resourceVersion !== '0') {
     throw new BadRequestError('specifying resource version is not allowed when using continue');
@@ -82,7 +82,7 @@ async function continued(cache: ResourceCache, options: ListOptions): Promise<Li
 /** Implements Kubernetes' semantics of resourceVersion, resourceVersionMatch, limit and continue. */
 export async function pageOf(cache: ResourceCache, options: ListOptions): Promise<Listed> {
   const { resourceVersion: version, resourceVersionMatch: match } = options;
-  if (options.continue !== '') return continued(cache, options);
+  if (options.continue !== '') return continueList(cache, options);
   if (version === '' || version === '0') {
     await waitForVersion(cache, version);
     return pageNow(cache, options);

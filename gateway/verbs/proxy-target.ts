@@ -54,7 +54,7 @@ function podTarget(pod: CacheEntry, port: number, isTls: boolean): ProxyTarget {
 const firstPort = ({ spec }: Pod): number | undefined =>
   spec.containers.find(({ ports }) => ports?.length)?.ports?.[0]?.containerPort;
 
-async function ofPod(call: ResourceCall): Promise<ProxyTarget> {
+async function resolvePod(call: ResourceCall): Promise<ProxyTarget> {
   const { isTls, name, port } = parseProxyPath(call);
   const entry = await objectOf(call, name);
   const chosen = port === '' ? (firstPort(entry.object as Pod) ?? (isTls ? 443 : 80)) : portNumber(port);
@@ -62,7 +62,7 @@ async function ofPod(call: ResourceCall): Promise<ProxyTarget> {
 }
 
 /** Targets the agent's kubelet API, unless the request names another port of the node. */
-async function ofNode(call: ResourceCall): Promise<ProxyTarget> {
+async function resolveNode(call: ResourceCall): Promise<ProxyTarget> {
   const { isTls, name, port } = parseProxyPath(call);
   const { status } = (await objectOf(call, name)).object as Node;
   const own = status?.daemonEndpoints?.kubeletEndpoint?.Port || AGENT_PORT;
@@ -84,7 +84,7 @@ function servicePort({ spec }: Service, { name, port }: ProxyPath): ServicePort 
   return found;
 }
 
-async function ofService(call: ResourceCall): Promise<ProxyTarget> {
+async function resolveService(call: ResourceCall): Promise<ProxyTarget> {
   const proxyPath = parseProxyPath(call);
   const service = (await objectOf(call, proxyPath.name, /^\d+$/.test(proxyPath.port) ? 'services' : 'endpoints'))
     .object as Service;
@@ -97,9 +97,9 @@ async function ofService(call: ResourceCall): Promise<ProxyTarget> {
 }
 
 const TARGETS: Readonly<Record<string, (call: ResourceCall) => Promise<ProxyTarget>>> = {
-  nodes: ofNode,
-  pods: ofPod,
-  services: ofService,
+  nodes: resolveNode,
+  pods: resolvePod,
+  services: resolveService,
 };
 
 /** Throws StatusErrors. */

@@ -35,7 +35,7 @@ const PODS: Measured = {
 };
 
 /** Replaces each entry with its metrics, and omits those that have none. */
-async function measured(
+async function withMetrics(
   { parts }: ResourceCall,
   what: Measured,
   entries: readonly CacheEntry[],
@@ -63,7 +63,7 @@ const getOf =
     const negotiated = negotiate(call.request, call.query.get('pretty'), OBJECT_SHAPES);
     const { namespace, name = '' } = call.path;
     const found = (await entriesOf(call, what)).get(keyOf(namespace, name));
-    const [entry] = found ? await measured(call, what, [found]) : [];
+    const [entry] = found ? await withMetrics(call, what, [found]) : [];
     if (!entry) throw new NotFoundError(aboutCall(call));
     return encodeResponse(200, shapeEntry(call, entry, negotiated), negotiated);
   };
@@ -74,7 +74,7 @@ const listOf =
     const negotiated = negotiate(call.request, call.query.get('pretty'), LIST_SHAPES);
     const { selection } = listOptionsOf(call);
     const listed = (await entriesOf(call, what)).list(selection.namespace);
-    const entries = await measured(
+    const entries = await withMetrics(
       call,
       what,
       listed.filter((entry) => selection.matches(entry)),

@@ -6,14 +6,14 @@ import { parseLabelSelector, selectorText } from '../../schemas/meta/label-selec
 type Selector = NonNullable<IResourceAttributes['fieldSelector' | 'labelSelector']>;
 type Requirement = NonNullable<Selector['requirements']>[number];
 
-const escaped = (value: string): string => value.replaceAll(/[\\,=]/g, String.raw`\$&`);
+const escapeValue = (value: string): string => value.replaceAll(/[\\,=]/g, String.raw`\$&`);
 
-const ofFields = (requirements: readonly Requirement[]): string =>
+const fieldSelectorText = (requirements: readonly Requirement[]): string =>
   requirements
-    .map(({ key, operator, values = [] }) => `${key}${operator === 'In' ? '=' : '!='}${escaped(values[0] ?? '')}`)
+    .map(({ key, operator, values = [] }) => `${key}${operator === 'In' ? '=' : '!='}${escapeValue(values[0] ?? '')}`)
     .join();
 
-const ofLabels = (requirements: readonly Requirement[]): string =>
+const labelSelectorText = (requirements: readonly Requirement[]): string =>
   selectorText({ matchExpressions: requirements.map(({ values = [], ...rest }) => ({ ...rest, values })) });
 
 interface Read {
@@ -38,8 +38,8 @@ function read(
 
 /** An invalid selector is reported in `errors` and omitted, so the broader, unrestricted request is authorized. */
 export function reviewedSelectors({ fieldSelector = {}, labelSelector = {} }: Partial<IResourceAttributes>) {
-  const fields = read('fieldSelector', fieldSelector, ofFields, parseFieldSelector);
-  const labels = read('labelSelector', labelSelector, ofLabels, parseLabelSelector);
+  const fields = read('fieldSelector', fieldSelector, fieldSelectorText, parseFieldSelector);
+  const labels = read('labelSelector', labelSelector, labelSelectorText, parseLabelSelector);
   return {
     selectors: {
       ...(fields.text !== undefined && { fieldSelector: fields.text }),

@@ -38,7 +38,7 @@ async function tokenReview({ parts }: ResourceCall, review: Review): Promise<Rev
   return { ...review, status: { authenticated: true, user: userInfo(found.user), audiences: found.audiences } };
 }
 
-async function decided({ parts }: ResourceCall, review: Review, user: User): Promise<Review> {
+async function decideReview({ parts }: ResourceCall, review: Review, user: User): Promise<Review> {
   const { resourceAttributes, nonResourceAttributes: other } = review['spec'];
   const resource: IResourceAttributes = resourceAttributes ?? {};
   const { selectors, errors } = reviewedSelectors(resource);
@@ -65,11 +65,11 @@ async function decided({ parts }: ResourceCall, review: Review, user: User): Pro
   return { ...review, status };
 }
 
-const selfSubjectAccessReview = (call: ResourceCall, review: Review) => decided(call, review, call.user);
+const selfSubjectAccessReview = (call: ResourceCall, review: Review) => decideReview(call, review, call.user);
 
 function subjectAccessReview(call: ResourceCall, review: Review): Promise<Review> {
   const { user: name = '', uid, groups = [], extra } = review['spec'] as Partial<ISubjectAccessReviewSpec>;
-  return decided(call, review, { name, groups, ...(uid ? { uid } : {}), ...(extra ? { extra } : {}) });
+  return decideReview(call, review, { name, groups, ...(uid ? { uid } : {}), ...(extra ? { extra } : {}) });
 }
 
 async function selfSubjectRulesReview({ user, parts }: ResourceCall, review: Review): Promise<Review> {

@@ -96,10 +96,10 @@ function checkRequest(call: ResourceCall, { metadata, spec }: TokenRequest): voi
 }
 
 /** Caps the requested lifetime, with a warning. */
-function grantedSeconds({ warnings }: ResourceCall, requested: number, most = requested): number {
-  if (requested <= most) return requested;
-  warnings.push(`requested expiration of ${requested} seconds shortened to ${most} seconds`);
-  return most;
+function grantedSeconds({ warnings }: ResourceCall, requested: number, max = requested): number {
+  if (requested <= max) return requested;
+  warnings.push(`requested expiration of ${requested} seconds shortened to ${max} seconds`);
+  return max;
 }
 
 export async function requestToken(call: ResourceCall): Promise<ApiResponse> {

@@ -17,7 +17,7 @@ import type { Version } from './version.js';
 
 type Message = Create | Replace | Patch;
 
-const judged: readonly string[] = ['create', 'replace', 'patch'];
+const admittedVerbs: readonly string[] = ['create', 'replace', 'patch'];
 
 export class VersionAsks implements Asks {
   constructor(
@@ -29,7 +29,7 @@ export class VersionAsks implements Asks {
   ) {}
 
   async ask(parameters: AskParameters): Promise<unknown> {
-    if (judged.includes(parameters.method)) return this.#write(parameters);
+    if (admittedVerbs.includes(parameters.method)) return this.#write(parameters);
     const answer = (await this.actors.ask(parameters)) as Written | StoredObject | null | undefined;
     if (!answer) return answer;
     if (!('stored' in answer)) return this.shown(answer);

@@ -147,11 +147,11 @@ export class WatchHub {
     const before = this.#flushed;
     const last = changes.at(-1) as ChangeEvent;
     this.#flushed = last.revision;
-    const raised = firstOfNewestGeneration(changes);
+    const bumped = firstOfNewestGeneration(changes);
     for (const { watchers } of this.#groups.values()) {
       const shared = new SharedBytes(changes, before);
       for (const watcher of watchers) {
-        const hasLost = raised.storeGeneration > watcher.storeGeneration && raised.revision <= watcher.revision;
+        const hasLost = bumped.storeGeneration > watcher.storeGeneration && bumped.revision <= watcher.revision;
         if (hasLost) this.#expire(watcher);
         else this.#give(watcher, shared, last);
       }

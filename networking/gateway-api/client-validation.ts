@@ -29,11 +29,11 @@ export interface ResolvedClientValidation {
 
 const validationsOf = ({ tls }: Pick<GatewayItem, 'tls'>): readonly (ClientValidation | undefined)[] => [
   tls?.frontend?.default?.validation,
-  ...(tls?.frontend?.perPort ?? []).map((one) => one.tls?.validation),
+  ...(tls?.frontend?.perPort ?? []).map((entry) => entry.tls?.validation),
 ];
 
 export const isInsecure = (gateway: Pick<GatewayItem, 'tls'>): boolean =>
-  validationsOf(gateway).some((one) => one?.mode === FALLBACK);
+  validationsOf(gateway).some((validation) => validation?.mode === FALLBACK);
 
 /** A per-port setting overrides the default. */
 export function resolveClientValidation(
@@ -44,7 +44,7 @@ export function resolveClientValidation(
 ): ResolvedClientValidation {
   if (protocol !== 'HTTPS') return {};
   const { default: fallback, perPort = [] } = tls?.frontend ?? {};
-  const own = perPort.find((one) => one.port === port);
+  const own = perPort.find((entry) => entry.port === port);
   const validation = own ? own.tls?.validation : fallback?.validation;
   if (!validation) return {};
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(gateway) };

@@ -61,7 +61,7 @@ const LOOPBACK = '127.0.0.1';
 export const hasSpareAddresses = (own: readonly string[]): boolean => own.includes(LOOPBACK);
 
 /** The spare addresses that Gateways can have to themselves. */
-const sparesBeside = (own: readonly string[]): readonly string[] =>
+const spareAddresses = (own: readonly string[]): readonly string[] =>
   hasSpareAddresses(own) ? Array.from({ length: SPARES_MAX }, (_, i) => `127.0.0.${i + 2}`) : [];
 
 /** The node address that corresponds to a Gateway's address. */
@@ -84,7 +84,7 @@ export class GatewayAddressAllocator {
     private readonly own: readonly string[],
     private readonly leaseOf: (gateway: ObjectKey) => string | undefined,
   ) {
-    this.#spares = new Set(sparesBeside(own));
+    this.#spares = new Set(spareAddresses(own));
     const free = new Set(this.#spares);
     for (const [key, { addresses = [], wanted }] of gateways) {
       const [address = ''] = [...requestedAddresses(wanted), ...addresses];
@@ -106,9 +106,9 @@ export class GatewayAddressAllocator {
     const [asked] = requestedAddresses(wanted);
     const all = asked === undefined ? this.#candidatesOf(gateway) : [this.own.includes(asked) ? NODE_ADDRESSES : asked];
     const unsupported = claims.find(conflictsWithIngresses)?.listener;
-    const candidates = unsupported ? all.filter((one) => one !== NODE_ADDRESSES) : all;
+    const candidates = unsupported ? all.filter((address) => address !== NODE_ADDRESSES) : all;
     if (unsupported && candidates.length === 0) return { misplaced: ingressPortConflict(unsupported) };
-    const freeOf = (clash: Clash) => candidates.find((one) => !this.#holderOf(one, claims, clash));
+    const freeOf = (clash: Clash) => candidates.find((address) => !this.#holderOf(address, claims, clash));
     const found = freeOf(wantSameClients) ?? freeOf(cannotShare);
     if (found === undefined) return { holder: this.#holderOf(candidates[0]!, claims, cannotShare)! };
     for (const claim of claims) this.#recordClaim(found, claim);

@@ -67,13 +67,13 @@ export function planGateways(sources: GatewaySources): GatewayPlan {
     ...Array.from(gateways.keys(), (key) => `Gateway/${key}`),
     ...Array.from(sets.keys(), (key) => `ListenerSet/${key}`),
   ]);
-  const attached = new Map(listeners.map((one): [ResolvedListener, Attached] => [one, new Map()]));
+  const attached = new Map(listeners.map((listener): [ResolvedListener, Attached] => [listener, new Map()]));
   const counts = new Map<ResolvedListener, Set<string>>();
   const parents = new Map<string, ParentStatus[]>();
   const pools: Record<string, PlannedPool> = {};
   for (const [name, route] of [...sources.routes].sort(byAge)) {
     const key = name.slice(name.indexOf('/') + 1);
-    const own = route.parentRefs.filter((one) => owners.has(ownerOf(one, key)));
+    const own = route.parentRefs.filter((parentRef) => owners.has(ownerOf(parentRef, key)));
     if (own.length === 0) continue;
     const context = { sources, policies, key, kind: route.kind };
     const compiled = compileRoute({ ...context, terminatesTls: false }, route);
@@ -103,10 +103,10 @@ export function planGateways(sources: GatewaySources): GatewayPlan {
     parents.set(name, statuses);
   }
   const served = listeners.filter(isServed);
-  const shown = [...gateways.values()].flatMap(({ backendCertificate: one }) =>
-    one && 'certificate' in one ? [one.certificate] : [],
+  const shown = [...gateways.values()].flatMap(({ backendCertificate: certificate }) =>
+    certificate && 'certificate' in certificate ? [certificate.certificate] : [],
   );
-  const certificates = [...served.flatMap((one) => one.certificates), ...shown];
+  const certificates = [...served.flatMap((resolved) => resolved.certificates), ...shown];
   return {
     listeners: Array.from(Map.groupBy(served, socketAddressOf).values(), (all) => tableListener(all, attached)),
     pools,
@@ -117,7 +117,7 @@ export function planGateways(sources: GatewaySources): GatewayPlan {
     gateways,
     sets,
     policies: policies.statuses,
-    resolvedListeners: listeners.map((one) => ({ ...one, attachedRoutes: counts.get(one)?.size ?? 0 })),
+    resolvedListeners: listeners.map((resolved) => ({ ...resolved, attachedRoutes: counts.get(resolved)?.size ?? 0 })),
     parents,
   };
 }
@@ -158,11 +158,11 @@ function hostsFor(
   });
   if (open.length === 0)
     return { reason: 'NotAllowedByListeners', message: 'no listener allows routes of this kind from this namespace' };
-  const hosts = open.map((one) => {
+  const hosts = open.map((resolved) => {
     const all = (hostnames.length > 0 ? hostnames : ['']).flatMap(
-      (name) => intersectHostnames(name, one.hostname) ?? [],
+      (name) => intersectHostnames(name, resolved.hostname) ?? [],
     );
-    return [one, [...new Set(all)]] as const;
+    return [resolved, [...new Set(all)]] as const;
   });
   const matching = hosts.filter(([, all]) => all.length > 0);
   return matching.length > 0
@@ -188,8 +188,8 @@ function tableListener(
   const at = { id: listenerIdOf(first!), port, ...(address && { address }) };
   if (protocol === 'TCP')
     return { ...at, serves: { protocol: 'TCP', targets: targetsOf(attached.get(first!)!.get('')) } };
-  const ofRequests = listeners.filter((one) => one.listener.protocol !== 'TLS');
-  const names = new Set(ofRequests.flatMap((one) => [one.hostname, ...attached.get(one)!.keys()]));
+  const ofRequests = listeners.filter((resolved) => resolved.listener.protocol !== 'TLS');
+  const names = new Set(ofRequests.flatMap((resolved) => [resolved.hostname, ...attached.get(resolved)!.keys()]));
   const hosts = Array.from(names, (name) => hostOf(name, ofRequests, attached));
   if (protocol === 'HTTP') return { ...at, serves: { protocol: 'HTTP', hosts } };
   const terminated = ofRequests.map(
@@ -203,8 +203,8 @@ function tableListener(
     }),
   );
   const passed = listeners
-    .filter((one) => !ofRequests.includes(one))
-    .flatMap((one) => tlsRouteNames(one, attached.get(one)!));
+    .filter((resolved) => !ofRequests.includes(resolved))
+    .flatMap((resolved) => tlsRouteNames(resolved, attached.get(resolved)!));
   const otherNames = ofRequests.some(({ hostname }) => hostname === '') ? 'serve' : 'refuse';
   return { ...at, serves: { protocol: 'TLS', names: [...terminated, ...passed], hosts, otherNames } };
 }
@@ -240,8 +240,8 @@ function hostOf(
   attached: ReadonlyMap<ResolvedListener, Attached>,
 ): VirtualHost {
   const patterns = matchingPatterns(name);
-  const hostname = patterns.find((pattern) => listeners.some((one) => one.hostname === pattern))!;
-  const owner = listeners.find((one) => one.hostname === hostname)!;
+  const hostname = patterns.find((pattern) => listeners.some((resolved) => resolved.hostname === pattern))!;
+  const owner = listeners.find((resolved) => resolved.hostname === hostname)!;
   const groups = patterns.map((pattern) => sortByPrecedence(attached.get(owner)!.get(pattern) ?? []));
   return { ...nameOf(name), scope: hostname || '*', rules: dropShadowedRules(groups.flat()) };
 }

@@ -9,7 +9,7 @@ import type {
 import { namespaceOf } from './gateway-sources.js';
 
 const keysOf = (of: ObjectKey, references: readonly (ObjectReference | undefined)[] = []): ObjectKey[] =>
-  references.flatMap((one) => (one ? [`${one.namespace ?? namespaceOf(of)}/${one.name}`] : []));
+  references.flatMap((reference) => (reference ? [`${reference.namespace ?? namespaceOf(of)}/${reference.name}`] : []));
 
 export const gatewaySecrets = (key: ObjectKey, { listeners, ...more }: GatewayItem | ListenerSetItem): ObjectKey[] => [
   ...listeners.flatMap(({ tls }) => keysOf(key, tls?.certificateRefs)),
@@ -17,8 +17,8 @@ export const gatewaySecrets = (key: ObjectKey, { listeners, ...more }: GatewayIt
 ];
 
 export const gatewayCaConfigMaps = (key: ObjectKey, { tls }: Pick<GatewayItem, 'tls'>): ObjectKey[] =>
-  [tls?.frontend?.default, ...(tls?.frontend?.perPort ?? []).map((one) => one.tls)].flatMap((one) =>
-    keysOf(key, one?.validation?.caCertificateRefs),
+  [tls?.frontend?.default, ...(tls?.frontend?.perPort ?? []).map((entry) => entry.tls)].flatMap((entry) =>
+    keysOf(key, entry?.validation?.caCertificateRefs),
   );
 
 export const policyCaConfigMaps = (key: ObjectKey, { validation }: PolicyItem): ObjectKey[] =>

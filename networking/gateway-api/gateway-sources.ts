@@ -55,10 +55,10 @@ export function isGranted(
   if (namespace === from.namespace) return true;
   for (const [key, grant] of grants) {
     const isFrom = grant.from.some(
-      (one) => one.group === from.group && one.kind === from.kind && one.namespace === from.namespace,
+      (entry) => entry.group === from.group && entry.kind === from.kind && entry.namespace === from.namespace,
     );
     const isTo = grant.to.some(
-      (one) => one.group === group && one.kind === kind && (one.name === undefined || one.name === name),
+      (entry) => entry.group === group && entry.kind === kind && (entry.name === undefined || entry.name === name),
     );
     if (namespaceOf(key) === namespace && isFrom && isTo) return true;
   }

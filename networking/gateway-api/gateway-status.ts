@@ -29,11 +29,13 @@ function mergeConditions(
   before: readonly StoredCondition[] = [],
   { generation, now }: StatusStamp,
 ): StoredCondition[] {
-  const others = before.filter(({ type }) => !TRANSIENT.includes(type) && !wanted.some((one) => one.type === type));
-  const own = wanted.map((one) => {
-    const earlier = before.find(({ type }) => type === one.type);
-    const lastTransitionTime = earlier?.status === one.status ? earlier.lastTransitionTime : now;
-    return { ...one, observedGeneration: generation, lastTransitionTime };
+  const others = before.filter(
+    ({ type }) => !TRANSIENT.includes(type) && !wanted.some((condition) => condition.type === type),
+  );
+  const own = wanted.map((condition) => {
+    const earlier = before.find(({ type }) => type === condition.type);
+    const lastTransitionTime = earlier?.status === condition.status ? earlier.lastTransitionTime : now;
+    return { ...condition, observedGeneration: generation, lastTransitionTime };
   });
   return [...own, ...others];
 }
@@ -144,8 +146,8 @@ export function gatewayStatus(
   stamp: StatusStamp,
 ): GatewayStatus {
   const seen = all.filter(({ owner }) => owner.startsWith('Gateway/'));
-  const holder = all.find((one) => one.holder)?.holder;
-  const misplaced = all.find((one) => one.misplaced)?.misplaced;
+  const holder = all.find((entry) => entry.holder)?.holder;
+  const misplaced = all.find((entry) => entry.misplaced)?.misplaced;
   const isUnsupported = misplaced && misplaced.reason !== 'AddressNotUsable';
   const own = all[0]?.address ?? all[0]?.asked;
   const reason = holder
@@ -173,14 +175,14 @@ export function gatewayStatus(
 }
 
 const listenerStatuses = (seen: ResolvedListeners, before: GatewayStatus | undefined, stamp: StatusStamp) =>
-  seen.map((one) => {
-    const { name } = one.listener;
+  seen.map((resolved) => {
+    const { name } = resolved.listener;
     const earlier = before?.listeners?.find((other) => other.name === name)?.conditions;
     return {
       name,
-      attachedRoutes: one.attachedRoutes,
-      supportedKinds: one.kinds.map((kind) => ({ group: GATEWAY_GROUP, kind })),
-      conditions: mergeConditions(listenerConditions(one), earlier, stamp),
+      attachedRoutes: resolved.attachedRoutes,
+      supportedKinds: resolved.kinds.map((kind) => ({ group: GATEWAY_GROUP, kind })),
+      conditions: mergeConditions(listenerConditions(resolved), earlier, stamp),
     };
   });
 
@@ -246,7 +248,7 @@ export function routeStatus(
     a.port === b.port;
   const ours = own.map(({ parentRef, conditions }) => {
     const earlier = all.find(
-      (one) => one.controllerName === INGRESS_PROXY_CONTROLLER && isSame(one.parentRef, parentRef),
+      (entry) => entry.controllerName === INGRESS_PROXY_CONTROLLER && isSame(entry.parentRef, parentRef),
     );
     return {
       parentRef,
@@ -280,10 +282,10 @@ export function policyStatus(
   const ours = gateways.toSorted().map((gateway) => {
     const [namespace = '', name = ''] = gateway.split('/');
     const earlier = all.find(
-      (one) =>
-        one.controllerName === INGRESS_PROXY_CONTROLLER &&
-        one.ancestorRef.name === name &&
-        one.ancestorRef.namespace === namespace,
+      (entry) =>
+        entry.controllerName === INGRESS_PROXY_CONTROLLER &&
+        entry.ancestorRef.name === name &&
+        entry.ancestorRef.namespace === namespace,
     );
     return {
       ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },

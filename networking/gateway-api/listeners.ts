@@ -71,7 +71,7 @@ export function resolveListeners(sources: GatewaySources, sets: ReadonlyMap<Obje
     for (const [name, { gateway: parent, item, flaw }] of sets) {
       if (parent !== key || flaw) continue;
       for (const listener of item.listeners) {
-        const taken = seen.filter(({ conflict }) => !conflict).map((one) => one.listener);
+        const taken = seen.filter(({ conflict }) => !conflict).map((resolved) => resolved.listener);
         const conflict = conflictOf(listener, taken); // The earlier listener wins.
         seen.push(
           resolveListener(sources, gateway, { gateway: key, owner: `ListenerSet/${name}` }, listener, conflict),
@@ -81,43 +81,46 @@ export function resolveListeners(sources: GatewaySources, sets: ReadonlyMap<Obje
     const assignment = allocator.assign(
       key,
       gateway,
-      seen.filter((one) => !one.refused && !one.conflict),
+      seen.filter((resolved) => !resolved.refused && !resolved.conflict),
     );
-    return seen.map((one) => ({ ...one, ...assignment, ...findOverlap(one, seen) }));
+    return seen.map((resolved) => ({ ...resolved, ...assignment, ...findOverlap(resolved, seen) }));
   });
 }
 
-function findOverlap(one: ResolvedListener, all: readonly ResolvedListener[]): Pick<ResolvedListener, 'overlapping'> {
+function findOverlap(
+  resolved: ResolvedListener,
+  all: readonly ResolvedListener[],
+): Pick<ResolvedListener, 'overlapping'> {
   const isTls = ({ listener, conflict }: ResolvedListener) => wireProtocolOf(listener.protocol) === 'TLS' && !conflict;
   const overlaps = (other: ResolvedListener) =>
-    other !== one &&
+    other !== resolved &&
     isTls(other) &&
-    other.listener.port === one.listener.port &&
-    intersectHostnames(one.hostname, other.hostname) !== undefined;
-  const other = isTls(one) ? all.find(overlaps) : undefined;
+    other.listener.port === resolved.listener.port &&
+    intersectHostnames(resolved.hostname, other.hostname) !== undefined;
+  const other = isTls(resolved) ? all.find(overlaps) : undefined;
   return other ? { overlapping: other.listener.name } : {};
 }
 
 function resolveListener(
   sources: GatewaySources,
   gateway: GatewayItem,
-  whose: Pick<ResolvedListener, 'gateway' | 'owner'>,
+  ownership: Pick<ResolvedListener, 'gateway' | 'owner'>,
   listener: GatewayListener,
   conflict: ConditionCause | undefined,
 ): ResolvedListener {
   const hostname = (listener.protocol !== 'TCP' && listener.hostname?.toLowerCase()) || '';
   const kinds = kindsOf(listener);
-  const validation = resolveClientValidation(sources, whose.gateway, gateway, listener);
+  const validation = resolveClientValidation(sources, ownership.gateway, gateway, listener);
   const refused = rejectionOf(listener, hostname) ?? validation.refused;
-  const { certificates, flaw = validation.unresolved } = certificatesOf(sources, whose.owner, listener);
+  const { certificates, flaw = validation.unresolved } = certificatesOf(sources, ownership.owner, listener);
   const wrongKind = listener.allowedRoutes?.kinds?.find(
-    ({ group = GATEWAY_GROUP, kind }) => group !== GATEWAY_GROUP || !kinds.some((one) => one === kind),
+    ({ group = GATEWAY_GROUP, kind }) => group !== GATEWAY_GROUP || !kinds.some((candidate) => candidate === kind),
   );
   const unresolved = wrongKind
     ? { reason: 'InvalidRouteKinds', message: `route kind ${wrongKind.kind} is not supported on this listener` }
     : flaw;
   return {
-    ...whose,
+    ...ownership,
     listener,
     hostname,
     kinds,
@@ -142,7 +145,7 @@ function kindsOf({ protocol, allowedRoutes }: GatewayListener): readonly RouteKi
   const allowed = allowedRoutes?.kinds;
   if (!allowed?.length) return kinds;
   return kinds.filter((kind) =>
-    allowed.some((one) => one.kind === kind && (one.group ?? GATEWAY_GROUP) === GATEWAY_GROUP),
+    allowed.some((candidate) => candidate.kind === kind && (candidate.group ?? GATEWAY_GROUP) === GATEWAY_GROUP),
   );
 }
 
@@ -151,7 +154,7 @@ function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]):
   // A listener with an unsupported protocol, such as UDP beside TCP, opens no port.
   const opensPort = ({ protocol }: GatewayListener) => Object.hasOwn(kindsOfProtocol, protocol);
   if (!opensPort(listener)) return undefined;
-  const others = all.filter((one) => one !== listener && one.port === listener.port && opensPort(one));
+  const others = all.filter((other) => other !== listener && other.port === listener.port && opensPort(other));
   if (others.some(({ protocol }) => wireProtocolOf(protocol) !== wireProtocolOf(listener.protocol)))
     return {
       reason: 'ProtocolConflict',
@@ -191,12 +194,12 @@ export function listenerConditions(seen: ResolvedListener): GatewayCondition[] {
   const condition = (
     type: string,
     problem: ConditionCause | undefined,
-    good: string,
+    successReason: string,
     isBad = false,
   ): GatewayCondition => ({
     type,
     status: (problem === undefined) === isBad ? 'False' : 'True',
-    reason: problem?.reason ?? good,
+    reason: problem?.reason ?? successReason,
     message: problem?.message ?? '',
   });
   const invalid =

@@ -48,7 +48,7 @@ export function resolveBackend(context: RouteContext, rule: RouteRule, reference
   const known = sources.services.get(service);
   if (known?.type === 'ExternalName')
     return unresolved('BackendNotFound', `Service ${service} is of type ExternalName, which is not supported`);
-  const port = known?.ports.find((one) => one.protocol === 'TCP' && one.port === number);
+  const port = known?.ports.find((servicePort) => servicePort.protocol === 'TCP' && servicePort.port === number);
   if (!port) return unresolved('BackendNotFound', `Service ${service} with TCP port ${number} was not found`);
   const plain = inferProtocol(routeKind, port.appProtocol);
   const trust = plain === 'tcp' && !terminatesTls ? undefined : policies.trustOf(service, port.name);

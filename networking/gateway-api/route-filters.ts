@@ -57,7 +57,7 @@ function validateTarget(target: NonNullable<RouteFilter['requestRedirect']>): st
 /** The filters must have passed `validateFilters`. */
 export function compileFilters(all: readonly RouteFilter[]): CompiledFilters {
   const filters: ProxyFilters = Object.assign({}, ...all.map(compileFilter));
-  const redirect = all.find((one) => one.requestRedirect)?.requestRedirect;
+  const redirect = all.find((filter) => filter.requestRedirect)?.requestRedirect;
   return { filters, ...(redirect && { redirect: compileRedirect(redirect) }) };
 }
 

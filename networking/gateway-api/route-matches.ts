@@ -24,8 +24,13 @@ export function validateMatch({ path, method, headers = [], queryParams = [] }: 
   const values = [...headers, ...queryParams];
   const misnamed = values.find(({ name }) => !isFieldName(name));
   if (misnamed) return `${JSON.stringify(misnamed.name)} is not a valid name`;
-  const grpc = typeof method === 'object' ? [method.service, method.method].map((one) => [method.type, one]) : [];
-  const comparisons = [...(isLiteral ? [] : [[type, value]]), ...grpc, ...values.map((one) => [one.type, one.value])];
+  const grpc =
+    typeof method === 'object' ? [method.service, method.method].map((matcher) => [method.type, matcher]) : [];
+  const comparisons = [
+    ...(isLiteral ? [] : [[type, value]]),
+    ...grpc,
+    ...values.map((matcher) => [matcher.type, matcher.value]),
+  ];
   return comparisons.map(([kind, text]) => validateComparison(kind, text)).find(Boolean);
 }
 

@@ -79,20 +79,20 @@ function hoistBackendFilters(rule: RouteRule): RouteRule {
   if (!only?.filters || only.weight === 0 || others.length > 0) return rule;
   return {
     ...rule,
-    filters: [...(rule.filters ?? []), ...only.filters.filter((one) => !appliesPerBackend(one))],
+    filters: [...(rule.filters ?? []), ...only.filters.filter((filter) => !appliesPerBackend(filter))],
     backendRefs: [{ ...only, filters: only.filters.filter(appliesPerBackend) }],
   };
 }
 
 function validateRule({ filters = [], backendRefs = [], matches = [] }: RouteRule): string | undefined {
-  const ofBackends = backendRefs.map((one) => one.filters ?? []);
+  const ofBackends = backendRefs.map((backendRef) => backendRef.filters ?? []);
   const problem = [filters, ...ofBackends].map(validateFilters).find(Boolean);
   if (problem) return problem;
-  const perBackend = ofBackends.flat().find((one) => !appliesPerBackend(one));
+  const perBackend = ofBackends.flat().find((filter) => !appliesPerBackend(filter));
   if (perBackend) return `filter ${perBackend.type} is not supported on one of several backendRefs`;
   const replacesPrefix = [filters, ...ofBackends]
     .flat()
-    .some((one) => (one.urlRewrite ?? one.requestRedirect)?.path?.type === 'ReplacePrefixMatch');
+    .some((filter) => (filter.urlRewrite ?? filter.requestRedirect)?.path?.type === 'ReplacePrefixMatch');
   const hasOtherMatch = matches.some(({ path }) => (path?.type ?? 'PathPrefix') !== 'PathPrefix');
   return replacesPrefix && hasOtherMatch ? 'ReplacePrefixMatch requires a PathPrefix match' : undefined;
 }
@@ -104,7 +104,7 @@ const errorResponse = ({ kind }: RouteContext, reason: string): DirectResponse =
 });
 
 function rejectRequests(context: RouteContext, { filters = [], backendRefs = [] }: RouteRule): CompiledAction {
-  const all = [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])];
+  const all = [...filters, ...backendRefs.flatMap((backendRef) => backendRef.filters ?? [])];
   const unresolved = all
     .flatMap(({ extensionRef }) => extensionRef ?? [])
     .map(({ kind, name }) => ({ reason: 'InvalidKind', message: `extension filter ${kind} ${name} is not supported` }));

@@ -44,7 +44,7 @@ export class HostPolicies {
 
   /** Adds the request for a client certificate to the server names of the hosts that need one. */
   withClientCertificates(names: readonly ServerName[]): ServerName[] {
-    const byName = new Map(names.map((one) => [one.name, one]));
+    const byName = new Map(names.map((entry) => [entry.name, entry]));
     const terminated = (host: string): ServerName => {
       const certificates = (byName.get(host) ?? byName.get(wildcardOf(host)))?.certificates;
       return serverName(host, { mode: 'http', ...(certificates && { certificates }) });

@@ -40,7 +40,7 @@ export function targetOf(
       `Service ${key} is of type ExternalName, which is not supported as a backend`,
     );
   }
-  const port = service.ports.find((one) => matchesPort(one, wanted.port));
+  const port = service.ports.find((servicePort) => matchesPort(servicePort, wanted.port));
   if (!port) {
     const name = wanted.port?.name ?? wanted.port?.number;
     return unserved('ServicePortNotFound', 'no-port', `Service ${key} has no TCP port ${name}`);

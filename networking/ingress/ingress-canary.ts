@@ -27,11 +27,11 @@ export function withCanary(main: ProxyRule, canary: ProxyRule, settings: CanaryS
           when('no-cookie', { cookies: exact(cookie, 'never') }, main),
         ]
       : []),
-    { ...main, action: weight > 0 ? shared(main.action, canary.action, weight, total) : main.action },
+    { ...main, action: weight > 0 ? splitTraffic(main.action, canary.action, weight, total) : main.action },
   ];
 }
 
-function shared(main: ProxyAction, canary: ProxyAction, weight: number, total: number): ProxyAction {
+function splitTraffic(main: ProxyAction, canary: ProxyAction, weight: number, total: number): ProxyAction {
   if (main.kind !== 'forward' || canary.kind !== 'forward') return main;
   const weighed = (action: typeof main, share: number) =>
     action.targets.map((target) => ({ ...target, weight: share }));

@@ -23,14 +23,14 @@ export function toIngressNode(node: Node): IngressNode | undefined {
   const { metadata, status } = node;
   const isReady = status?.conditions?.some(({ type, status: state }) => type === 'Ready' && state === 'True');
   if (!isReady || metadata.deletionTimestamp) return undefined;
-  const edge = ingressProxyOf(node);
+  const ingressProxy = ingressProxyOf(node);
   const own = (status?.addresses ?? []).map(({ address }) => address);
   return {
     name: metadata.name,
-    serves: edge && 'addresses' in edge ? edge.addresses : [],
-    undecided: edge ? [] : [...own, '127.0.0.1'],
-    ...(edge && 'problem' in edge && { problem: edge.problem }),
-    ...(edge?.taken && { taken: edge.taken }),
+    serves: ingressProxy && 'addresses' in ingressProxy ? ingressProxy.addresses : [],
+    undecided: ingressProxy ? [] : [...own, '127.0.0.1'],
+    ...(ingressProxy && 'problem' in ingressProxy && { problem: ingressProxy.problem }),
+    ...(ingressProxy?.taken && { taken: ingressProxy.taken }),
   };
 }
 

@@ -16,7 +16,7 @@ interface Span {
  * Returns sorted ranges such as `10.0.0.0-10.0.0.255`. An address that one block excludes may be included by another.
  */
 export function rangesOf(blocks: readonly IpBlock[]): readonly string[] {
-  return joined(blocks.flatMap(spansOf)).map(
+  return mergeSpans(blocks.flatMap(spansOf)).map(
     ({ family, first, last }) => `${ipText({ family, value: first })}-${ipText({ family, value: last })}`,
   );
 }
@@ -40,7 +40,7 @@ function without(span: Span, hole: Span): readonly Span[] {
   return rest.filter(({ first, last }) => first <= last);
 }
 
-function joined(spans: readonly Span[]): readonly Span[] {
+function mergeSpans(spans: readonly Span[]): readonly Span[] {
   const result: Span[] = [];
   for (const span of spans.toSorted(inOrder)) {
     const before = result.at(-1);

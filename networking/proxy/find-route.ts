@@ -36,7 +36,7 @@ export function findRoute({ listeners }: RoutingTable, request: RouteQuery): Mat
   const host = bestName(serves.hosts, request.host.toLowerCase().replace(/\.?(?::\d+)?$/, ''));
   if (!host) return { action: NOT_FOUND };
   const path = canonicalPath(request.path);
-  const rule = host.rules.find((one) => matchesRule(one, { ...request, path }));
+  const rule = host.rules.find((candidate) => matchesRule(candidate, { ...request, path }));
   if (!rule) return { host, action: host.otherwise ?? NOT_FOUND };
   const isSecure = serves.protocol === 'TLS' || path.startsWith('/.well-known/acme-challenge/');
   if (rule.toHttps && !isSecure) return { host, rule, action: toHttps(rule.toHttps) };
@@ -74,9 +74,9 @@ function matchesRule(
   return (
     matchesPath(canonicalPathMatch(path), request.path) &&
     (method === undefined || method === request.method) &&
-    headers.every((one) => matchesValue(one, request.headers?.[one.name.toLowerCase()])) &&
-    query.every((one) => matchesValue(one, request.query?.[one.name])) &&
-    cookies.every((one) => matchesValue(one, request.cookies?.[one.name]))
+    headers.every((matcher) => matchesValue(matcher, request.headers?.[matcher.name.toLowerCase()])) &&
+    query.every((matcher) => matchesValue(matcher, request.query?.[matcher.name])) &&
+    cookies.every((matcher) => matchesValue(matcher, request.cookies?.[matcher.name]))
   );
 }
 

@@ -7,12 +7,12 @@ import type { ProxyListener, HostPattern, ServerName, RoutingTable, TlsService }
 import { matchingPatterns } from './hostnames.js';
 
 export function mergePlans(gateways: RoutingPlan, ingresses: RoutingPlan): RoutingPlan {
-  const others = new Map(ingresses.listeners.map((one) => [one.port, one]));
-  const shared = gateways.listeners.map((one) => {
-    const other = one.address === undefined ? others.get(one.port) : undefined;
-    if (!other) return one;
-    others.delete(one.port);
-    return mergedListener(one, other);
+  const others = new Map(ingresses.listeners.map((listener) => [listener.port, listener]));
+  const shared = gateways.listeners.map((listener) => {
+    const other = listener.address === undefined ? others.get(listener.port) : undefined;
+    if (!other) return listener;
+    others.delete(listener.port);
+    return mergedListener(listener, other);
   });
   return {
     listeners: [...shared, ...others.values()],
@@ -29,13 +29,13 @@ export function mergePlans(gateways: RoutingPlan, ingresses: RoutingPlan): Routi
 function mergedListener(own: ProxyListener, other: ProxyListener): RoutingTable['listeners'][number] {
   const [a, b] = [own.serves, other.serves];
   if (a.protocol === 'HTTP' && b.protocol === 'HTTP')
-    return { ...own, serves: { ...a, hosts: joined(a.hosts, b.hosts) } };
+    return { ...own, serves: { ...a, hosts: mergeNames(a.hosts, b.hosts) } };
   if (a.protocol !== 'TLS' || b.protocol !== 'TLS') return other;
-  const [hosts, names] = [joined(a.hosts, b.hosts), joined(a.names, [...b.names, ...protectedNames(a, b)])];
+  const [hosts, names] = [mergeNames(a.hosts, b.hosts), mergeNames(a.names, [...b.names, ...protectedNames(a, b)])];
   return { ...own, serves: { protocol: 'TLS', hosts, names, otherNames: 'serve' } };
 }
 
-function joined<Name extends HostPattern>(own: readonly Name[], others: readonly Name[]): Name[] {
+function mergeNames<Name extends HostPattern>(own: readonly Name[], others: readonly Name[]): Name[] {
   const taken = new Set(own.map(({ name }) => name));
   return [...own, ...others.filter(({ name }) => !taken.has(name))];
 }
@@ -45,7 +45,7 @@ function joined<Name extends HostPattern>(own: readonly Name[], others: readonly
  * listener would capture their connections.
  */
 function protectedNames({ names: passing }: TlsService, { names, hosts }: TlsService): ServerName[] {
-  const [ofGateways, ofIngresses] = [passing, names].map((all) => new Map(all.map((one) => [one.name, one])));
+  const [ofGateways, ofIngresses] = [passing, names].map((all) => new Map(all.map((entry) => [entry.name, entry])));
   const wayOf = (host: string) => matchingPatterns(host).flatMap((name) => ofGateways!.get(name) ?? [])[0];
   return hosts
     .filter(({ name }) => name !== '' && !ofIngresses!.has(name) && (wayOf(name)?.mode ?? 'http') !== 'http')

@@ -46,12 +46,12 @@ export function ingressProxyOf({ status }: Node): NodeIngressProxy | undefined {
   const condition = status?.conditions?.find(({ type }) => type === INGRESS_PROXY_CONDITION);
   if (!condition) return undefined;
   const [first = '', ...clauses] = (condition.message ?? '').split(TAKEN);
-  const rest = clauses.length > 0 && { taken: clauses.flatMap(takenIn) };
+  const rest = clauses.length > 0 && { taken: clauses.flatMap(parseUnavailable) };
   if (condition.status !== 'True') return { problem: first, ...rest };
   return { addresses: first.slice(SERVED.length).split(', ').filter(Boolean), ...rest };
 }
 
-function takenIn(clause: string): UnavailableListener[] {
+function parseUnavailable(clause: string): UnavailableListener[] {
   const [, listener, place, why] = /^(\S+) is not at (\S+): (.+)$/.exec(clause) ?? [];
   return listener && place && why ? [{ listener, place, why }] : [];
 }

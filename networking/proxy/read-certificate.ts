@@ -25,8 +25,8 @@ const RSA_BITS_MIN = 2_048;
 
 /** `data` is the base64-encoded data of a Secret of type `kubernetes.io/tls`. */
 export function readCertificate(data: Readonly<Record<string, string>> = {}): ParsedCertificate {
-  const [chainText, keyText] = [data['tls.crt'], data['tls.key']].map((one = '') =>
-    Buffer.from(one, 'base64').toString('latin1'),
+  const [chainText, keyText] = [data['tls.crt'], data['tls.key']].map((encoded = '') =>
+    Buffer.from(encoded, 'base64').toString('latin1'),
   );
   if (!chainText) return { flaw: 'has no tls.crt' };
   if (!keyText) return { flaw: 'has no tls.key' };

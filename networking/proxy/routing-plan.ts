@@ -43,14 +43,14 @@ export function buildRoutingTable(
   const filled = Object.entries(pools).map(([id, { service, port, ...pool }]) => {
     const cached = cachedPoolOf(id, service);
     if (cached) return [id, cached] as const;
-    const slices = ofOneFamily(slicesOf(service), services.get(service));
+    const slices = preferOneFamily(slicesOf(service), services.get(service));
     return [id, { ...pool, ends: poolEndpoints(slices, port, location) }] as const;
   });
   return { listeners, certificates, pools: Object.fromEntries(filled) };
 }
 
 /** A dual-stack pod has an address in each family, but must count as one endpoint. */
-function ofOneFamily(
+function preferOneFamily(
   slices: readonly EndpointSliceItem[],
   service: ServiceItem | undefined,
 ): readonly EndpointSliceItem[] {
@@ -62,7 +62,7 @@ function ofOneFamily(
 /** Terminating endpoints keep their existing clients. They get new ones only if there is no other endpoint. */
 function poolEndpoints(slices: readonly EndpointSliceItem[], name: string, location: NodeLocation): PoolEndpoint[] {
   const candidates = slices.flatMap(({ ports, ends }) => {
-    const port = ports.find((one) => one.name === name && one.protocol === 'TCP')?.port;
+    const port = ports.find((slicePort) => slicePort.name === name && slicePort.protocol === 'TCP')?.port;
     return port
       ? ends.flatMap((endpoint) => endpoint.addresses.slice(0, 1).map((address) => ({ ...endpoint, address, port })))
       : [];

@@ -92,7 +92,7 @@ export function planBalancer(
     const own = service.ports.filter((port) => taken.includes(port));
     if (own.length > 0) obstacles.add(`a process on node ${name} is already listening on port ${own.join(', ')}`);
     const rival = others.find(({ addresses }) => addresses.includes(address));
-    const port = rival?.ports.find((one) => service.ports.includes(one));
+    const port = rival?.ports.find((rivalPort) => service.ports.includes(rivalPort));
     if (rival && port) obstacles.add(`port ${port} of the nodes is already used by Service ${rival.key}`);
     return own.length === 0 && port === undefined;
   };

@@ -157,7 +157,7 @@ function chosen(
 }
 
 function candidatesOf({ ports, ends }: EndpointSliceItem, { name, protocol }: Port): CandidateEndpoint[] {
-  const port = ports.find((one) => one.name === name && one.protocol === protocol)?.port;
+  const port = ports.find((slicePort) => slicePort.name === name && slicePort.protocol === protocol)?.port;
   // A loopback address refers to the pod's own network namespace, so the node cannot reach it.
   const isReachable = (address: string) => !address.startsWith('127.') && address !== '::1';
   if (port === undefined) return [];

@@ -23,8 +23,8 @@ export interface NetworkCondition {
  */
 export function toNetworkCondition(taken: readonly string[] | undefined): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
-  const but = taken.length > 0 ? `; ${TAKEN}${taken.join(', ')}` : '';
-  return { reason: SERVED, message: `Service addresses are routed to their pods${but}` };
+  const exceptions = taken.length > 0 ? `; ${TAKEN}${taken.join(', ')}` : '';
+  return { reason: SERVED, message: `Service addresses are routed to their pods${exceptions}` };
 }
 
 /** Reads back the ports that were passed to `toNetworkCondition`. */

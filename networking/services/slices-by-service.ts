@@ -22,7 +22,7 @@ export class SlicesByService {
     const now = item?.service;
     if (before === now) return now === undefined ? NONE : [now];
     if (before !== undefined) {
-      const left = this.#keysOf(before).filter((one) => one !== slice);
+      const left = this.#keysOf(before).filter((key) => key !== slice);
       if (left.length > 0) this.#slicesOf.set(before, left);
       else this.#slicesOf.delete(before);
     }

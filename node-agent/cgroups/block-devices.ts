@@ -47,7 +47,7 @@ function deviceOf(number: string): string {
 function sourceOf(number: string): string {
   try {
     const lines = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
-    const line = lines.find((one) => one.split(' ', 3)[2] === number);
+    const line = lines.find((candidate) => candidate.split(' ', 3)[2] === number);
     return line?.split(' - ')[1]?.split(' ')[1] ?? number;
   } catch {
     return number; // Not on Linux.

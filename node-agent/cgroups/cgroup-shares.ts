@@ -120,7 +120,7 @@ function textOf(file: string): string | undefined {
 
 function directoriesIn(directory: string): readonly string[] {
   try {
-    return readdirSync(directory, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
+    return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? entry.name : []));
   } catch {
     return [];
   }

@@ -17,12 +17,12 @@ export async function engineUsage(ask: QueryEngine, { containers }: MeteredPod):
 
 const sumOf = (usages: readonly Usage[]): Usage =>
   usages.reduce(
-    (sum, one) => ({
-      cpuSeconds: sum.cpuSeconds + one.cpuSeconds,
-      memoryBytes: sum.memoryBytes + one.memoryBytes,
-      workingSetBytes: sum.workingSetBytes + one.workingSetBytes,
-      rssBytes: sum.rssBytes + one.rssBytes,
-      swapBytes: sum.swapBytes + one.swapBytes,
+    (sum, usage) => ({
+      cpuSeconds: sum.cpuSeconds + usage.cpuSeconds,
+      memoryBytes: sum.memoryBytes + usage.memoryBytes,
+      workingSetBytes: sum.workingSetBytes + usage.workingSetBytes,
+      rssBytes: sum.rssBytes + usage.rssBytes,
+      swapBytes: sum.swapBytes + usage.swapBytes,
     }),
     NOTHING,
   );

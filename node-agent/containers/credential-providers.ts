@@ -48,7 +48,7 @@ export class CredentialProviders {
     for (const [key, { untilMs }] of this.#cache) if (untilMs <= nowMs) this.#cache.delete(key);
     const image = repositoryOf(reference);
     const fitting = this.providers.filter(({ matchImages }) =>
-      matchImages.some((one) => matchRegistryPattern(one, image) !== undefined),
+      matchImages.some((pattern) => matchRegistryPattern(pattern, image) !== undefined),
     );
     return Promise.all(fitting.map((provider) => this.#loginsOf(provider, image)));
   }

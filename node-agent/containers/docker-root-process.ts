@@ -60,7 +60,7 @@ exec nsenter "-m${machineProc}/$parent/ns/mnt" "$@"
 `;
 
 /** A counter for recognizable container names. */
-let started = 0;
+let startedCount = 0;
 
 /** Throws RuntimeError. */
 export async function startRootProcess(
@@ -92,7 +92,7 @@ function containerOf(command: readonly string[], clusterId: string, isRootless: 
     .filter((directory) => existsSync(directory))
     .map((directory) => ({ ...bind(directory), ReadOnly: true }));
   return {
-    name: `troupe_root_${process.pid}_${++started}`,
+    name: `troupe_root_${process.pid}_${++startedCount}`,
     Image: PAUSE_IMAGE,
     Entrypoint: ['/bin/sh', '-c', entering, 'sh'],
     Cmd: [...command],

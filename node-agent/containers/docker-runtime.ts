@@ -76,15 +76,15 @@ export interface DockerRuntimeOptions {
 const STRANDED_GRACE_SECONDS = 2;
 
 const byId = <T extends { readonly id: string }>(all: readonly T[]): ReadonlyMap<string, T> =>
-  new Map(all.map((one) => [one.id, one]));
+  new Map(all.map((item) => [item.id, item]));
 
 /** Inspects the listed containers and omits those that have disappeared since. */
 async function present<T>(
   listed: readonly ContainerInfo[],
-  inspect: (one: ContainerInfo) => T | Promise<T | undefined>,
+  inspect: (info: ContainerInfo) => T | Promise<T | undefined>,
 ): Promise<T[]> {
-  const found: (T | undefined)[] = await Promise.all(listed.map(async (one) => inspect(one)));
-  return found.filter((one) => one !== undefined);
+  const found: (T | undefined)[] = await Promise.all(listed.map(async (info) => inspect(info)));
+  return found.filter((result) => result !== undefined);
 }
 
 export class DockerRuntime implements ContainerRuntime {
@@ -331,7 +331,7 @@ export class DockerRuntime implements ContainerRuntime {
     const filters = { label: ownerFilter(this.owner) };
     const found = await this.engine.call((docker) => docker.listContainers({ all: true, filters }));
     const isSandbox = ({ Labels }: ContainerInfo) => Labels[labels.type] === 'sandbox';
-    await Promise.all(found.filter((it) => !isSandbox(it)).map(({ Id }) => this.containers.remove(Id)));
+    await Promise.all(found.filter((item) => !isSandbox(item)).map(({ Id }) => this.containers.remove(Id)));
     await Promise.all(found.filter(isSandbox).map(({ Id }) => this.sandboxes.remove(Id)));
     await removeNetworks(this.engine, this.owner);
   }

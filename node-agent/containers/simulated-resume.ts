@@ -19,14 +19,16 @@ export function resumedPod(pod: Pod, nowMs: number): ResumedPod | undefined {
   if (status?.phase !== 'Running' && status?.phase !== 'Pending') return undefined;
   const identity = { namespace: metadata.namespace ?? '', name: metadata.name, uid: metadata.uid };
   const sidecars = new Set(
-    (pod.spec.initContainers ?? []).filter((one) => one.restartPolicy === 'Always').map((one) => one.name),
+    (pod.spec.initContainers ?? [])
+      .filter((container) => container.restartPolicy === 'Always')
+      .map((container) => container.name),
   );
   const of = (list: readonly ContainerStatus[] | undefined, kind: ContainerSpec['kind']) =>
     (list ?? [])
       .filter(({ containerID }) => containerID?.startsWith(SCHEME))
-      .map((one) => {
-        const spec = containerSpecOf(identity, one, kind, simulatedLabels(pod, sidecars.has(one.name)));
-        return { spec, state: stateOf(spec, one, nowMs) };
+      .map((container) => {
+        const spec = containerSpecOf(identity, container, kind, simulatedLabels(pod, sidecars.has(container.name)));
+        return { spec, state: stateOf(spec, container, nowMs) };
       });
   const containers = [
     ...of(status.initContainerStatuses, 'init'),

@@ -6,7 +6,7 @@ import { flag, list, message, text, textMap, whole } from '../../runtime/grpc/pr
 
 export const DEVICE_API = 'v1beta1';
 
-const nothing = {} as const;
+const emptyMessage = {} as const;
 const options = { preStart: [1, flag], preference: [2, flag] } as const;
 const PLUGIN = `/${DEVICE_API}.DevicePlugin`;
 
@@ -14,14 +14,14 @@ const PLUGIN = `/${DEVICE_API}.DevicePlugin`;
 export const register = {
   path: `/${DEVICE_API}.Registration/Register`,
   request: { version: [1, text], endpoint: [2, text], resource: [3, text], options: [4, message(options)] },
-  reply: nothing,
+  reply: emptyMessage,
 } as const;
 
-export const getOptions = { path: `${PLUGIN}/GetDevicePluginOptions`, request: nothing, reply: options } as const;
+export const getOptions = { path: `${PLUGIN}/GetDevicePluginOptions`, request: emptyMessage, reply: options } as const;
 
 export const listAndWatch = {
   path: `${PLUGIN}/ListAndWatch`,
-  request: nothing,
+  request: emptyMessage,
   reply: { devices: [1, list(message({ id: [1, text], health: [2, text] }))] },
 } as const;
 
@@ -49,5 +49,5 @@ export const allocate = {
 export const preStartContainer = {
   path: `${PLUGIN}/PreStartContainer`,
   request: { ids: [1, list(text)] },
-  reply: nothing,
+  reply: emptyMessage,
 } as const;

@@ -100,12 +100,12 @@ export class DevicePlugins implements PluginKind {
     const key = { pod, container, resource };
     const plugin = this.#plugins.get(resource);
     if (!plugin) throw new DeviceError(`cannot allocate unregistered device ${resource}`);
-    const had = this.#checkpoint.find(key);
-    if (had?.ids.every((id) => plugin.healthy.includes(id))) {
-      await plugin.prepareStart(had.ids);
-      return had.granted;
+    const existing = this.#checkpoint.find(key);
+    if (existing?.ids.every((id) => plugin.healthy.includes(id))) {
+      await plugin.prepareStart(existing.ids);
+      return existing.granted;
     }
-    if (had)
+    if (existing)
       throw new DeviceError(
         `previously allocated devices are no longer healthy; cannot allocate unhealthy devices ${resource}`,
       );

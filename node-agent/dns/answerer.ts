@@ -35,7 +35,7 @@ interface NameRecords {
   readonly others?: readonly DnsRecord[];
 }
 
-const nothing: NameRecords = { addresses: [] };
+const noRecords: NameRecords = { addresses: [] };
 
 /** Returns undefined for a name outside the cluster, which must be forwarded. */
 export function answerOf(records: ClusterRecords, zone: Zone, name: string, type: number): DnsAnswer | undefined {
@@ -79,23 +79,23 @@ function lookUp(records: ClusterRecords, zone: Zone, name: string): NameRecords 
     .split('.')
     .reverse();
   const [kind, namespace, service, ...below] = labels;
-  if (kind === 'dns') return namespace === undefined ? nothing : ofServer(zone, labels);
+  if (kind === 'dns') return namespace === undefined ? noRecords : serverRecords(zone, labels);
   if (kind === 'dns-version' && labels.length === 1)
     return { addresses: [], others: [{ name, type: 'TXT', text: SCHEMA_VERSION }] };
   if (kind !== 'svc' && kind !== 'pod') return undefined;
-  if (namespace === undefined) return nothing;
-  if (service === undefined) return records.hasNamespace(namespace) ? nothing : undefined;
-  if (kind === 'pod') return below.length === 0 && records.hasNamespace(namespace) ? ofPod(service) : undefined;
+  if (namespace === undefined) return noRecords;
+  if (service === undefined) return records.hasNamespace(namespace) ? noRecords : undefined;
+  if (kind === 'pod') return below.length === 0 && records.hasNamespace(namespace) ? podRecords(service) : undefined;
   const known = records.service(namespace, service);
-  return known && ofService(known, fullName(known, zone), below);
+  return known && serviceRecords(known, fullName(known, zone), below);
 }
 
-function ofServer({ addresses }: Zone, labels: readonly string[]): NameRecords | undefined {
+function serverRecords({ addresses }: Zone, labels: readonly string[]): NameRecords | undefined {
   return labels.length === 2 && labels[1] === 'ns' ? { addresses } : undefined;
 }
 
 /** Resolves a label such as `10-200-1-5`, whether or not the pod exists. IPv6 addresses use dashes for colons. */
-function ofPod(label: string): NameRecords | undefined {
+function podRecords(label: string): NameRecords | undefined {
   const dotted = label.replaceAll('-', '.');
   const address = isIPv4(dotted) ? dotted : label.replaceAll('-', ':');
   return isIP(address) ? { addresses: [address] } : undefined;
@@ -104,7 +104,7 @@ function ofPod(label: string): NameRecords | undefined {
 /**
  * `below` holds the labels before the Service name, from right to left: none, an endpoint's label, or `_tcp`, `_http`.
  */
-function ofService(service: NamedService, full: string, below: readonly string[]): NameRecords | undefined {
+function serviceRecords(service: NamedService, full: string, below: readonly string[]): NameRecords | undefined {
   if (service.externalName !== undefined)
     return below.length === 0 && !isIP(service.externalName)
       ? { addresses: [], alias: service.externalName }
@@ -121,10 +121,10 @@ function ofService(service: NamedService, full: string, below: readonly string[]
   const endpoints = service.ends.filter(
     (end) => (endLabel === undefined || labelOf(end) === endLabel) && (below.length < 2 || end.ports.some(isWanted)),
   );
-  return endpoints.length > 0 ? ofEndpoints(endpoints, full, isWanted) : undefined;
+  return endpoints.length > 0 ? endpointRecords(endpoints, full, isWanted) : undefined;
 }
 
-function ofEndpoints(
+function endpointRecords(
   endpoints: readonly NamedEndpoint[],
   full: string,
   isWanted: (port: NamedPort) => boolean,

@@ -24,7 +24,7 @@ export class DnsServer {
     const tcp = createServer((socket) => {
       connections.add(socket);
       socket.once('close', () => connections.delete(socket));
-      void converse(socket, reply);
+      void serveConnection(socket, reply);
     });
     tcp.maxConnections = dnsLimits.connectionsMax;
     tcp.listen(port, address);
@@ -56,7 +56,7 @@ export class DnsServer {
 }
 
 /** Serves one TCP connection, answering its queries in order. */
-async function converse(socket: Socket, reply: Reply): Promise<void> {
+async function serveConnection(socket: Socket, reply: Reply): Promise<void> {
   socket.setTimeout(dnsLimits.connectionIdleMs, () => socket.destroy());
   try {
     for await (const message of messagesIn(socket)) {

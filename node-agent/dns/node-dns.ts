@@ -59,7 +59,8 @@ export class NodeDns {
     const before = await loadDnsAddress(dataFolder); // Running pods have it in their resolv.conf.
     const routes = await machineRoutes();
     // Using an address from a host network would make its real owner unreachable from this machine.
-    const isFree = (one: string) => one !== address || !networkInTheWay(parseIpRange(`${one}/32`)!, routes);
+    const isFree = (candidate: string) =>
+      candidate !== address || !networkInTheWay(parseIpRange(`${candidate}/32`)!, routes);
     let failure: unknown;
     for (const candidate of new Set([...(before ? [before] : []), address, ...FALLBACK_ADDRESSES].filter(isFree))) {
       const dns = new NodeDns(deps, candidate);

@@ -32,7 +32,7 @@ export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedS
   const records = whole.length < questionEnd ? undefined : recordOffsets(whole, questionEnd);
   if (!records) return undefined;
   const room = Math.min(limitBytes, MESSAGE_BYTES_MAX) - (query.edns ? OPTION_BYTES : 0);
-  const kept = untilFull(records, room);
+  const kept = recordsThatFit(records, room);
   const end = kept.at(-1)?.end ?? questionEnd;
   const reply = Buffer.alloc(end + (query.edns ? OPTION_BYTES : 0));
   whole.copy(reply, 0, 0, end);
@@ -51,7 +51,7 @@ export function fitted(query: DnsQuery, whole: Buffer, limitBytes: number, agedS
  * Returns the records that fit, stopping at the OPT record. OPT is hop-by-hop, so ours replaces it; later records are
  * not needed.
  */
-function untilFull(records: readonly RecordOffsets[], room: number): readonly RecordOffsets[] {
+function recordsThatFit(records: readonly RecordOffsets[], room: number): readonly RecordOffsets[] {
   const left = records.findIndex(({ type, end }) => end > room || type === recordTypes.OPT);
   return left === -1 ? records : records.slice(0, left);
 }

@@ -43,13 +43,15 @@ export class Resolver {
     const limitBytes = overTcp ? MESSAGE_BYTES_MAX : udpLimit(query);
     const own = answerOf(this.parts.records, this.parts.zone, query.name, query.type);
     if (own && own.leadsTo === undefined)
-      return fitted(query, writeAnswer(query, turned(own, query.id), TTL_SECONDS), limitBytes);
-    if (this.#waiting >= dnsLimits.queriesMax) return unanswered(query, 'silence');
-    const edge = isForAddress(query) ? this.parts.edgeAt?.(query.name) : undefined;
+      return fitted(query, writeAnswer(query, rotateAddresses(own, query.id), TTL_SECONDS), limitBytes);
+    if (this.#waiting >= dnsLimits.queriesMax) return failureReply(query, 'silence');
+    const proxyAddresses = isForAddress(query) ? this.parts.edgeAt?.(query.name) : undefined;
     this.#waiting++;
     try {
       if (own) return await this.#followed(query, own, limitBytes);
-      return await (edge ? this.#served(query, edge, limitBytes) : this.#forwarded(query, limitBytes));
+      return await (proxyAddresses
+        ? this.#served(query, proxyAddresses, limitBytes)
+        : this.#forwarded(query, limitBytes));
     } finally {
       this.#waiting--;
     }
@@ -66,8 +68,8 @@ export class Resolver {
     const result = isLocal(name)
       ? 'nobody'
       : await this.parts.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
-    if (result === 'silence') return unanswered(query, result);
-    if (result !== 'nobody' && isSomewhere(result.message, question.length, name))
+    if (result === 'silence') return failureReply(query, result);
+    if (result !== 'nobody' && existsUpstream(result.message, question.length, name))
       return this.#forwarded(query, limitBytes);
     const answers = query.type === recordTypes.A ? [{ name, type: 'A' as const, address }] : [];
     return fitted(query, writeAnswer(query, { code: responseCodes.noError, answers }, TTL_SECONDS), limitBytes);
@@ -79,8 +81,8 @@ export class Resolver {
       checkingDisabled: (query.flags & flagBits.checkingDisabled) !== 0,
       wantsSignatures: query.edns?.wantsSignatures ?? false,
     });
-    if (typeof answer === 'string') return unanswered(query, answer);
-    return fitted(query, answer.message, limitBytes, answer.agedSeconds) ?? unanswered(query, 'silence');
+    if (typeof answer === 'string') return failureReply(query, answer);
+    return fitted(query, answer.message, limitBytes, answer.agedSeconds) ?? failureReply(query, 'silence');
   }
 
   /** Adds the addresses of an ExternalName Service's target to the answer. */
@@ -89,7 +91,7 @@ export class Resolver {
     if (!isForAddress(query)) return fitted(query, writeAnswer(query, own, TTL_SECONDS), limitBytes);
     const question = questionOf(name, query.type);
     const result = await this.parts.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
-    if (result === 'silence') return unanswered(query, result);
+    if (result === 'silence') return failureReply(query, result);
     const addresses = result === 'nobody' ? [] : addressesIn(result.message, question.length, name, query.type);
     const answers = [...own.answers, ...addresses];
     return fitted(query, writeAnswer(query, { ...own, answers }, TTL_SECONDS), limitBytes);
@@ -105,18 +107,20 @@ const isLocal = (name: string): boolean => name === 'localhost' || name.endsWith
  * Whether the name exists upstream other than as a loopback address. Also true if an upstream error leaves that
  * unknown.
  */
-function isSomewhere(message: Buffer, questionBytes: number, name: string): boolean {
+function existsUpstream(message: Buffer, questionBytes: number, name: string): boolean {
   const code = message[3]! & 0xf;
   if (code !== responseCodes.noError) return code !== responseCodes.nameError;
   const addresses = addressesIn(message, questionBytes, name, recordTypes.A);
-  return addresses.length === 0 || addresses.some((one) => !('address' in one && one.address.startsWith('127.')));
+  return (
+    addresses.length === 0 || addresses.some((record) => !('address' in record && record.address.startsWith('127.')))
+  );
 }
 
 /**
  * Without upstream servers, only cluster names exist, so NXDOMAIN stops the client from retrying. Otherwise returns
  * SERVFAIL.
  */
-function unanswered(query: DnsQuery, reason: NoAnswer): Buffer {
+function failureReply(query: DnsQuery, reason: NoAnswer): Buffer {
   return codeOnly({ ...query, code: reason === 'nobody' ? responseCodes.nameError : responseCodes.serverFailure });
 }
 
@@ -134,7 +138,7 @@ function addressesIn(message: Buffer, questionBytes: number, name: string, wante
 }
 
 /** Rotates the addresses, since many clients use only the first. */
-function turned(answer: DnsAnswer, by: number): DnsAnswer {
+function rotateAddresses(answer: DnsAnswer, by: number): DnsAnswer {
   const { answers } = answer;
   const isAddresses = answers.length > 1 && answers.every((record) => record.type === 'A' || record.type === 'AAAA');
   if (!isAddresses) return answer;

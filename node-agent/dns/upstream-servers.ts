@@ -93,7 +93,9 @@ export class ChosenServers implements UpstreamServers {
   async #read(): Promise<readonly UpstreamServer[]> {
     for (const file of files) {
       const { servers } = parseResolvConf(await readFile(file, 'utf8').catch(() => ''));
-      const usable = servers.filter((one) => isIP(one) && one !== STUB_OF_RESOLVED && !this.own.includes(one));
+      const usable = servers.filter(
+        (server) => isIP(server) && server !== STUB_OF_RESOLVED && !this.own.includes(server),
+      );
       if (usable.length > 0) return usable.map((address) => ({ address, port: PORT }));
     }
     return [];

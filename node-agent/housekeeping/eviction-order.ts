@@ -68,14 +68,14 @@ export function evictionMessage(
   const whole = resource === 'memory' ? pod.spec.resources?.requests?.[resource] : undefined;
   const ofPod = whole === undefined ? '' : exceeded(`Pod ${pod.metadata.name}`, use.memoryBytes, textOf(whole));
   const all = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
-  const ofContainers = use.containers.map((one) => {
+  const ofContainers = use.containers.map((container) => {
     const request = requestIn(
-      all.find(({ name }) => name === one.name),
+      all.find(({ name }) => name === container.name),
       resource,
     );
-    const used = resource === 'memory' ? one.memoryBytes : writtenBy(one);
+    const used = resource === 'memory' ? container.memoryBytes : writtenBy(container);
     return request !== undefined && used > valueOf(request)
-      ? exceeded(`Container ${one.name}`, used, textOf(request))
+      ? exceeded(`Container ${container.name}`, used, textOf(request))
       : '';
   });
   return start + ofPod + ofContainers.join('');

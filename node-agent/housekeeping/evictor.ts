@@ -51,7 +51,7 @@ export class Evictor {
     const meter = await this.#getMeter();
     const measured = resource === 'inodes' ? 'inodes' : resource === 'ephemeral-storage' ? 'disk' : 'memory';
     const using = [];
-    for (const actor of [...agent.pods()].filter((one) => one.holdsResources))
+    for (const actor of [...agent.pods()].filter((candidate) => candidate.holdsResources))
       using.push({ actor, pod: actor.pod, use: await meter.useOf(actor, measured) });
     const [first] = evictionOrder(using, shortage, hasImageDisk());
     if (!first) return [];

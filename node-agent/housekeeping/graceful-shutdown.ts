@@ -51,13 +51,13 @@ export class GracefulShutdown {
     while (!this.#isStopped) {
       const lock = (this.#lock = locks.take());
       // The lock cannot be acquired during a shutdown, so holding it for a while means that the shutdown was cancelled.
-      const had = agent.clock.after(RETRY_MS, () => this.#setShuttingDown(false));
+      const timer = agent.clock.after(RETRY_MS, () => this.#setShuttingDown(false));
       const begins = await lock.begins.then(
         () => true,
         (error: Error) =>
           agent.logger.warn({ error: error.message }, 'failed to hold the shutdown inhibitor lock; will retry'),
       );
-      had.cancel();
+      timer.cancel();
       if (begins && !this.#isStopped) await this.#terminatePods();
       lock.release();
       await sleep(agent.clock, RETRY_MS);

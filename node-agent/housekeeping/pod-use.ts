@@ -36,8 +36,8 @@ export interface UsingPod {
  */
 export type DiskPart = 'all' | 'images' | 'others';
 
-export const sumOf = <T>(all: readonly T[], one: (each: T) => number): number =>
-  all.reduce((sum, each) => sum + one(each), 0);
+export const sumOf = <T>(all: readonly T[], valueOf: (each: T) => number): number =>
+  all.reduce((sum, each) => sum + valueOf(each), 0);
 
 export function diskBytesOf({ containers, volumes }: PodFootprintUsage, part: DiskPart): number {
   const layers = part === 'others' ? 0 : sumOf(containers, ({ layerBytes }) => layerBytes);

@@ -27,10 +27,12 @@ export function buildIngressProxyStatus(
   state: ProxyState,
 ): IngressProxyStatus {
   const { node, taken, notes, refused, problem, changedMs } = state;
-  const isOpen = (address: string) => !taken.some((one) => one.place === address);
+  const isOpen = (address: string) => !taken.some((entry) => entry.place === address);
   return {
     node,
-    places: Object.fromEntries(listeners.map((one) => [one.id, listenAddressesOf(one, state).filter(isOpen)])),
+    places: Object.fromEntries(
+      listeners.map((listener) => [listener.id, listenAddressesOf(listener, state).filter(isOpen)]),
+    ),
     taken,
     notes,
     refused,

@@ -51,7 +51,7 @@ export class GatewaySubscriptions {
   get secrets(): string[] {
     const own = this.#own;
     const sets = own.length > 0 ? [...this.#sets.items] : [];
-    return [...own, ...sets].flatMap(([key, one]) => gatewaySecrets(key, one));
+    return [...own, ...sets].flatMap(([key, item]) => gatewaySecrets(key, item));
   }
 
   /** The keys of the CA ConfigMaps that Gateways and policies refer to. */
@@ -59,8 +59,8 @@ export class GatewaySubscriptions {
     const own = this.#own;
     const policies = own.length > 0 ? [...this.#policies.items] : [];
     return [
-      ...own.flatMap(([key, one]) => gatewayCaConfigMaps(key, one)),
-      ...policies.flatMap(([key, one]) => policyCaConfigMaps(key, one)),
+      ...own.flatMap(([key, item]) => gatewayCaConfigMaps(key, item)),
+      ...policies.flatMap(([key, item]) => policyCaConfigMaps(key, item)),
     ];
   }
 

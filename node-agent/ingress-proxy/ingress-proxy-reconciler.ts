@@ -73,7 +73,7 @@ export class IngressProxyReconciler {
   constructor(
     private readonly parts: IngressProxyDependencies,
     private readonly agent: IngressProxyAgent,
-    private readonly say: (edge: NodeIngressProxy | undefined) => void,
+    private readonly say: (ingressProxy: NodeIngressProxy | undefined) => void,
   ) {
     const { feeds, edgeSecrets, edgeAuthorities } = agent;
     const ofPlan = {
@@ -240,7 +240,7 @@ export class IngressProxyReconciler {
     this.#driver ??= await this.#opened();
     const nodeContext = await this.#placeOf(table, this.#driver);
     const isOpen = table.listeners.some((listener) =>
-      listenAddressesOf(listener, nodeContext).some((one) => !nodeContext.taken.has(one)),
+      listenAddressesOf(listener, nodeContext).some((address) => !nodeContext.taken.has(address)),
     );
     if (!isOpen) return this.#driver.end();
     this.#refused = (await this.#driver.serve(table, nodeContext)).refused;
@@ -248,9 +248,9 @@ export class IngressProxyReconciler {
   }
 
   async #opened(): Promise<HaproxyDriver> {
-    const program = await this.parts.program();
-    if ('why' in program) throw new Error(program.why);
-    return new HaproxyDriver({ ...this.parts, program: program.path });
+    const executable = await this.parts.program();
+    if ('why' in executable) throw new Error(executable.why);
+    return new HaproxyDriver({ ...this.parts, program: executable.path });
   }
 
   /** An address that another process uses is skipped, and tried again later. */
@@ -292,7 +292,7 @@ export class IngressProxyReconciler {
       const addresses = listenAddressesOf(listener, this.parts);
       const isElsewhere = (reason: string) => listener.address !== undefined && reason === NO_SUCH_ADDRESS;
       const own = taken.filter(({ place, why }) => addresses.includes(place) && !isElsewhere(why));
-      return own.map((one) => ({ ...one, listener: listener.id }));
+      return own.map((entry) => ({ ...entry, listener: listener.id }));
     });
   }
 
@@ -318,15 +318,15 @@ export class IngressProxyReconciler {
   /** Re-reads stale Secrets and ConfigMaps, in case a change notification was missed. */
   async #isOutdated(): Promise<boolean> {
     const now = this.parts.clock.monotonic();
-    const stale = [this.#secrets, this.#authorities].filter((one) => one.isStale(now));
-    const changes = await Promise.all(stale.map((one) => one.again(now).catch(() => false)));
+    const stale = [this.#secrets, this.#authorities].filter((watched) => watched.isStale(now));
+    const changes = await Promise.all(stale.map((watched) => watched.again(now).catch(() => false)));
     return changes.includes(true);
   }
 
   async #checkNow(): Promise<void> {
     if (await this.#isOutdated()) return this.#replan();
-    const isWell = this.#problem === undefined && this.#taken.length === 0;
-    if (!isWell || (this.#table.listeners.length > 0 && !(await this.#driver?.isRunning()))) this.#wake();
+    const isHealthy = this.#problem === undefined && this.#taken.length === 0;
+    if (!isHealthy || (this.#table.listeners.length > 0 && !(await this.#driver?.isRunning()))) this.#wake();
     else if (!this.#working && !this.#soon) this.#checkLater();
   }
 }

@@ -115,15 +115,15 @@ export class LazyIngressProxy {
 
   async #open(agent: IngressProxyAgent): Promise<IngressProxyReconciler> {
     const { IngressProxyReconciler: Follower } = await import('./ingress-proxy-reconciler.js');
-    const follower = new Follower(this.parts, agent, (edge) => this.#say(edge, agent));
+    const follower = new Follower(this.parts, agent, (ingressProxy) => this.#say(ingressProxy, agent));
     if (this.#podsAddress) follower.openToPods(this.#podsAddress);
     this.#opened = follower;
     agent.statusChanged(); // The heartbeat's response delivers the newly subscribed feeds.
     return follower;
   }
 
-  #say(edge: NodeIngressProxy | undefined, agent: IngressProxyAgent): void {
-    const condition = edge && toIngressProxyCondition(edge);
+  #say(ingressProxy: NodeIngressProxy | undefined, agent: IngressProxyAgent): void {
+    const condition = ingressProxy && toIngressProxyCondition(ingressProxy);
     if (condition?.message === this.#said?.message) return;
     this.#said = condition;
     agent.statusChanged();

@@ -4,7 +4,7 @@ import { constant, counter, detailed, gauge, type MeasuredFamily, type ReadDetai
 import type { MemoryDetails, UsageDetails } from '../cgroups/usage.js';
 
 /** Throttling is reported only for containers with a CPU limit. */
-const ofThrottling = (name: string, help: string, key: keyof UsageDetails['throttling']): MeasuredFamily =>
+const throttlingFamily = (name: string, help: string, key: keyof UsageDetails['throttling']): MeasuredFamily =>
   counter(`cpu_cfs_${name}_total`, help, ({ usage, resources }) => {
     return resources?.cpuQuotaMicros ? usage?.details?.throttling[key] : undefined;
   });
@@ -25,12 +25,12 @@ const cpu: readonly MeasuredFamily[] = [
     'Cumulative CPU time in kernel mode, in seconds.',
     detailed((all) => all.cpuSystemSeconds),
   ),
-  ofThrottling('periods', 'Number of periods in which the CPU limit was enforced.', 'periods'),
-  ofThrottling('throttled_periods', 'Number of periods in which the container was throttled.', 'throttledPeriods'),
-  ofThrottling('throttled_seconds', 'Time for which the container was throttled, in seconds.', 'throttledSeconds'),
+  throttlingFamily('periods', 'Number of periods in which the CPU limit was enforced.', 'periods'),
+  throttlingFamily('throttled_periods', 'Number of periods in which the container was throttled.', 'throttledPeriods'),
+  throttlingFamily('throttled_seconds', 'Time for which the container was throttled, in seconds.', 'throttledSeconds'),
 ];
 
-const ofMemory = (name: string, help: string, key: keyof MemoryDetails, make = gauge): MeasuredFamily =>
+const memoryFamily = (name: string, help: string, key: keyof MemoryDetails, make = gauge): MeasuredFamily =>
   make(
     `memory_${name}`,
     help,
@@ -47,12 +47,12 @@ const memory: readonly MeasuredFamily[] = [
   gauge('memory_working_set_bytes', 'Memory working set, in bytes.', ({ usage }) => usage?.workingSetBytes),
   gauge('memory_rss', 'Anonymous memory (RSS), in bytes.', ({ usage }) => usage?.rssBytes),
   gauge('memory_swap', 'Swap usage, in bytes.', ({ usage }) => usage?.swapBytes),
-  ofMemory('cache', 'Size of the page cache, in bytes.', 'cacheBytes'),
-  ofMemory('mapped_file', 'Size of memory-mapped files, in bytes.', 'mappedFileBytes'),
-  ofMemory('total_active_file_bytes', 'Active page cache, in bytes.', 'activeFileBytes'),
-  ofMemory('total_inactive_file_bytes', 'Inactive page cache, in bytes.', 'inactiveFileBytes'),
-  ofMemory('max_usage_bytes', 'Peak memory usage, in bytes.', 'peakBytes'),
-  ofMemory('failcnt', 'Number of times that the memory limit was reached.', 'limitHits', counter),
+  memoryFamily('cache', 'Size of the page cache, in bytes.', 'cacheBytes'),
+  memoryFamily('mapped_file', 'Size of memory-mapped files, in bytes.', 'mappedFileBytes'),
+  memoryFamily('total_active_file_bytes', 'Active page cache, in bytes.', 'activeFileBytes'),
+  memoryFamily('total_inactive_file_bytes', 'Inactive page cache, in bytes.', 'inactiveFileBytes'),
+  memoryFamily('max_usage_bytes', 'Peak memory usage, in bytes.', 'peakBytes'),
+  memoryFamily('failcnt', 'Number of times that the memory limit was reached.', 'limitHits', counter),
   counter('memory_failures_total', 'Number of page faults.', detailed(faultsOf)),
   counter('oom_events_total', 'Number of processes killed by the OOM killer.', ({ usage, oomKills }) => {
     return oomKills ?? usage?.details?.memory.oomKills;
@@ -72,12 +72,12 @@ const pressure: readonly MeasuredFamily[] = (['cpu', 'memory', 'io'] as const).f
   ),
 ]);
 
-const ofSpec = (name: string, help: string, valueOf: (resources: ContainerResources) => number | undefined) =>
+const specFamily = (name: string, help: string, valueOf: (resources: ContainerResources) => number | undefined) =>
   constant(`spec_${name}`, help, ({ resources }) => resources && valueOf(resources));
 
 const seconds = (ms: number) => Math.floor(ms / 1000);
 
-const others: readonly MeasuredFamily[] = [
+const otherFamilies: readonly MeasuredFamily[] = [
   gauge(
     'last_seen',
     'When the container was last observed, in Unix seconds.',
@@ -96,18 +96,22 @@ const others: readonly MeasuredFamily[] = [
   constant('start_time_seconds', 'Start time of the container, in Unix seconds.', ({ startedAtMs }) => {
     return startedAtMs === undefined ? undefined : seconds(startedAtMs);
   }),
-  ofSpec('cpu_shares', 'CPU shares (relative weight) of the container.', ({ cpuShares }) => cpuShares),
-  ofSpec('cpu_period', 'Enforcement period of the CPU limit, in microseconds.', ({ cpuPeriodMicros = 100_000 }) => {
+  specFamily('cpu_shares', 'CPU shares (relative weight) of the container.', ({ cpuShares }) => cpuShares),
+  specFamily('cpu_period', 'Enforcement period of the CPU limit, in microseconds.', ({ cpuPeriodMicros = 100_000 }) => {
     return cpuPeriodMicros;
   }),
-  ofSpec('cpu_quota', 'CPU time allowed per period, in microseconds.', ({ cpuQuotaMicros }) => cpuQuotaMicros),
-  ofSpec('memory_limit_bytes', 'Memory limit, in bytes; 0 if unlimited.', ({ memoryBytes = 0 }) => memoryBytes),
-  ofSpec(
+  specFamily(
+    'cpu_quota',
+    'CPU time allowed per period, in microseconds.',
+    ({ cpuQuotaMicros }) => cpuQuotaMicros,
+  ),
+  specFamily('memory_limit_bytes', 'Memory limit, in bytes; 0 if unlimited.', ({ memoryBytes = 0 }) => memoryBytes),
+  specFamily(
     'memory_swap_limit_bytes',
     'Limit of memory plus swap, in bytes; 0 if unlimited.',
     ({ memoryBytes = 0 }) => memoryBytes,
   ),
-  ofSpec('memory_reservation_limit_bytes', 'Memory reserved for the container, in bytes.', () => 0),
+  specFamily('memory_reservation_limit_bytes', 'Memory reserved for the container, in bytes.', () => 0),
 ];
 
-export const computeFamilies: readonly MeasuredFamily[] = [...cpu, ...memory, ...pressure, ...others];
+export const computeFamilies: readonly MeasuredFamily[] = [...cpu, ...memory, ...pressure, ...otherFamilies];

@@ -7,13 +7,13 @@ type Measure = (sampled: Sampled) => number;
 const cpu: Measure = ({ usage }) => usage.cpuSeconds;
 const memory: Measure = ({ usage }) => usage.workingSetBytes;
 const swap: Measure = ({ usage }) => usage.swapBytes;
-const started: Measure = ({ startedAtMs }) => startedAtMs / 1000;
+const startTime: Measure = ({ startedAtMs }) => startedAtMs / 1000;
 
 /** Names and labels match the kubelet's. As in the kubelet, usage values carry the time of measurement. */
 export function resourceMetrics(sample: NodeSample): string {
   const { timeMs } = sample;
   const containers = pointsOf(
-    sample.pods.flatMap((pod) => pod.containers.map((one) => [labelsOf(pod, one.state.name), one])),
+    sample.pods.flatMap((pod) => pod.containers.map((container) => [labelsOf(pod, container.state.name), container])),
   );
   const pods = pointsOf(sample.pods.map((pod) => [labelsOf(pod), pod]));
   const node = pointsOf([['', sample]]);
@@ -37,7 +37,7 @@ export function resourceMetrics(sample: NodeSample): string {
     gauge('container_memory_working_set_bytes', 'Memory working set of the container, in bytes', containers(memory)),
     gauge('container_swap_usage_bytes', 'Swap usage of the container, in bytes', containers(swap)),
     {
-      ...gauge('container_start_time_seconds', 'Start time of the container, in Unix seconds', containers(started)),
+      ...gauge('container_start_time_seconds', 'Start time of the container, in Unix seconds', containers(startTime)),
       timeMs: undefined,
     },
     counter('node_cpu_usage_seconds_total', 'Cumulative CPU time of the node, in seconds', node(cpu)),

@@ -31,7 +31,10 @@ export class SimulatedUsage implements UsageReader {
 
   async machine(pods: readonly MeteredPod[], withDetails: boolean): Promise<MachineUsage> {
     this.#forgetOthers(pods);
-    const load = sumOf([idleLoad, ...pods.flatMap(({ pod, containers }) => containers.map((one) => loadOf(pod, one)))]);
+    const load = sumOf([
+      idleLoad,
+      ...pods.flatMap(({ pod, containers }) => containers.map((container) => loadOf(pod, container))),
+    ]);
     const ageSeconds = this.#ageOf(this.#startedAtMs);
     const cpuSeconds = this.#cpuSeconds(MACHINE, load.cores, ageSeconds);
     const usage = usageOf(load, cpuSeconds, ageSeconds, withDetails);
@@ -44,11 +47,11 @@ export class SimulatedUsage implements UsageReader {
       const ageSeconds = this.#ageOf(startOf(container));
       return { load, ageSeconds, cpuSeconds: this.#cpuSeconds(container.state.id, load.cores, ageSeconds) };
     });
-    const cpuSeconds = all.reduce((sum, one) => sum + one.cpuSeconds, 0);
-    const ageSeconds = Math.max(0, ...all.map((one) => one.ageSeconds));
+    const cpuSeconds = all.reduce((sum, entry) => sum + entry.cpuSeconds, 0);
+    const ageSeconds = Math.max(0, ...all.map((entry) => entry.ageSeconds));
     return {
       whole: usageOf(sumOf(all.map(({ load }) => load)), cpuSeconds, ageSeconds, withDetails),
-      containers: all.map((one) => usageOf(one.load, one.cpuSeconds, one.ageSeconds, withDetails)),
+      containers: all.map((entry) => usageOf(entry.load, entry.cpuSeconds, entry.ageSeconds, withDetails)),
       network: trafficOf(ageSeconds),
     };
   }

@@ -45,8 +45,8 @@ function podOf(sample: PodSample, volumes: readonly ClaimedVolume[], time: strin
   const { name, namespace, uid } = sample.pod.metadata;
   const processes = sample.containers.reduce((sum, { usage }) => sum + (usage.details?.processes ?? 0), 0);
   const claimed = volumes.filter(({ pod }) => pod.metadata.uid === uid);
-  const volume = claimed.map((one) => {
-    return { ...fileSystem(one.disk, time), name: one.name, pvcRef: { name: one.claim, namespace } };
+  const volume = claimed.map((claim) => {
+    return { ...fileSystem(claim.disk, time), name: claim.name, pvcRef: { name: claim.claim, namespace } };
   });
   return {
     podRef: { name, namespace, uid },

@@ -20,38 +20,38 @@ const rulesOf = (pods: string): Rules => ['-s', '-d'].map((side) => [side, pods,
 const rulesOfInterface = (device: string): Rules => ['-i', '-o'].map((side) => [side, device, '-j', 'ACCEPT']);
 
 /** Idempotent. Does nothing if iptables is not installed, since no iptables rule can then drop packets. */
-export const addForwardRules = (pods: string, program: Tables = 'iptables'): Promise<void> =>
-  add(program, rulesOf(pods));
-export const removeForwardRules = (pods: string, program: Tables = 'iptables'): Promise<void> =>
-  remove(program, rulesOf(pods));
+export const addForwardRules = (pods: string, executable: Tables = 'iptables'): Promise<void> =>
+  add(executable, rulesOf(pods));
+export const removeForwardRules = (pods: string, executable: Tables = 'iptables'): Promise<void> =>
+  remove(executable, rulesOf(pods));
 
 /** Idempotent. */
 export async function addInterfaceForwardRules(device: string): Promise<void> {
-  for (const program of ['iptables', 'ip6tables'] as const) await add(program, rulesOfInterface(device));
+  for (const executable of ['iptables', 'ip6tables'] as const) await add(executable, rulesOfInterface(device));
 }
 
 export async function removeInterfaceForwardRules(device: string): Promise<void> {
-  for (const program of ['iptables', 'ip6tables'] as const) await remove(program, rulesOfInterface(device));
+  for (const executable of ['iptables', 'ip6tables'] as const) await remove(executable, rulesOfInterface(device));
 }
 
-async function add(program: Tables, rules: Rules): Promise<void> {
-  if (!findExecutable(program)) return;
+async function add(executable: Tables, rules: Rules): Promise<void> {
+  if (!findExecutable(executable)) return;
   await Promise.all(
     rules.map(async (rule) => {
-      for (const chain of CHAINS) if (await change(program, '-C', chain, rule)) return;
-      for (const chain of CHAINS) if (await change(program, '-I', chain, rule)) return;
+      for (const chain of CHAINS) if (await change(executable, '-C', chain, rule)) return;
+      for (const chain of CHAINS) if (await change(executable, '-I', chain, rule)) return;
     }),
   );
 }
 
-async function remove(program: Tables, rules: Rules): Promise<void> {
-  if (!findExecutable(program)) return;
-  for (const rule of rules) for (const chain of CHAINS) await change(program, '-D', chain, rule);
+async function remove(executable: Tables, rules: Rules): Promise<void> {
+  if (!findExecutable(executable)) return;
+  for (const rule of rules) for (const chain of CHAINS) await change(executable, '-D', chain, rule);
 }
 
 /** `-w` waits for the lock, because other processes may be changing rules. */
-const change = (program: Tables, verb: string, chain: string, rule: readonly string[]): Promise<boolean> =>
-  runExecutable(program, ['-w', verb, chain, ...rule]).then(
+const change = (executable: Tables, verb: string, chain: string, rule: readonly string[]): Promise<boolean> =>
+  runExecutable(executable, ['-w', verb, chain, ...rule]).then(
     () => true,
     () => false,
   );

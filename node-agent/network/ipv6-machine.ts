@@ -20,7 +20,7 @@ export function hasIpv6(): boolean {
 /** Idempotent. Throws if the machine has no IPv6. */
 export async function prepareIpv6({ pods, services, gateway }: PodNetworkConfig): Promise<void> {
   if (!hasIpv6()) throw new Error('the cluster is dual-stack, but IPv6 is disabled on this machine');
-  await passOn();
+  await enableForwarding();
   // A local route delivers Service traffic that no rule matches to the machine itself, which rejects it. With a plain
   // route to `lo`, as for IPv4, local processes could not open connections to Services.
   const commands = [
@@ -35,7 +35,7 @@ export async function prepareIpv6({ pods, services, gateway }: PodNetworkConfig)
  * Enables IPv6 forwarding. A forwarding machine ignores router advertisements and would lose its default route, so
  * accept_ra is first set to 2 on every interface that accepts them.
  */
-async function passOn(): Promise<void> {
+async function enableForwarding(): Promise<void> {
   const setting = path.join(SETTINGS, 'all', 'forwarding');
   if ((await readFile(setting, 'utf8')).trim() === '1') return;
   for (const name of await readdir(SETTINGS)) {

@@ -11,10 +11,10 @@ const ENDPOINTS_MAX = 20;
 export function probeEndpoints(frontends: readonly Frontend[]): Promise<ProbedEndpoint[]> {
   const all = frontends.filter(({ protocol }) => protocol === 'TCP').flatMap((frontend) => [...frontend.ends]);
   const endpoints = new Map(all.map((end) => [`${end.address} ${end.port}`, end]));
-  return Promise.all([...endpoints.values()].slice(0, ENDPOINTS_MAX).map(tried));
+  return Promise.all([...endpoints.values()].slice(0, ENDPOINTS_MAX).map(probeEndpoint));
 }
 
-function tried({ address, port }: ServiceEndpoint): Promise<ProbedEndpoint> {
+function probeEndpoint({ address, port }: ServiceEndpoint): Promise<ProbedEndpoint> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port, timeout: ANSWER_MS });
     const settle = (outcome: ProbedEndpoint['outcome']) => {

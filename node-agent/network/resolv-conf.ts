@@ -36,7 +36,7 @@ export function dnsOf(pod: Pod, host: DnsSettings, cluster: ClusterDns | undefin
     ...(servers.length < wanted.length ? [omission('Nameserver limits', 'nameservers', 'nameserver', servers)] : []),
     ...(fitting.length < searches.length ? [omission('Search Line limits', 'search paths', 'search', fitting)] : []),
   ];
-  return { servers, searches: fitting, options: merged(base.options, options), omitted };
+  return { servers, searches: fitting, options: mergeOptions(base.options, options), omitted };
 }
 
 const omission = (limits: string, what: string, line: string, applied: readonly string[]): string =>
@@ -66,7 +66,7 @@ function baseOf(pod: Pod, host: DnsSettings, cluster: ClusterDns | undefined): D
 }
 
 /** A later option of the same name replaces the earlier. */
-function merged(base: readonly string[], more: readonly string[]): string[] {
+function mergeOptions(base: readonly string[], more: readonly string[]): string[] {
   const byName = new Map<string, string>();
   for (const option of [...base, ...more]) byName.set(option.split(':')[0]!, option);
   return [...byName.values()];

@@ -172,8 +172,8 @@ export class NodePods {
     const { uid } = wanted.metadata;
     const pod = withAllocatedResources(wanted); // A pending resize is considered after all other pods have been admitted.
     const found = adoption.take(uid);
-    const isOver = isTerminalPhase(pod.status?.phase);
-    const isNew = !found && !isOver && !pod.metadata.deletionTimestamp;
+    const isTerminal = isTerminalPhase(pod.status?.phase);
+    const isNew = !found && !isTerminal && !pod.metadata.deletionTimestamp;
     const refused = isNew ? findRejection(pod, machine) : undefined;
     const unfit = refused ?? (isNew ? this.#ledger.whyUnfit(pod) : undefined);
     const hasRun = (pod.status?.containerStatuses?.length ?? 0) > 0;
@@ -186,7 +186,7 @@ export class NodePods {
     const actor = new PodWorker(services, pod);
     this.#workers.set(uid, actor);
     if (unfit) return actor.reject(unfit);
-    if (!isOver) this.#ledger.hold(pod);
+    if (!isTerminal) this.#ledger.hold(pod);
     actor.start(found);
     if (pod !== wanted) this.#waiting.add(uid);
   }
@@ -195,7 +195,7 @@ export class NodePods {
   #preemptFor(pod: Pod): boolean {
     if (!isCritical(pod)) return false;
     const holders = [...this.#workers.values()].filter(({ holdsResources }) => holdsResources);
-    const podsOf = (isEnding: boolean) => holders.filter(({ ending }) => ending === isEnding).map((one) => one.pod);
+    const podsOf = (isEnding: boolean) => holders.filter(({ ending }) => ending === isEnding).map((entry) => entry.pod);
     const lacks = this.#ledger.lacksFor(pod);
     const victims = podsToPreempt(pod, podsOf(false), remainingShortfalls(lacks, podsOf(true)));
     for (const { metadata } of victims ?? []) this.#workers.get(metadata.uid)!.preempt();

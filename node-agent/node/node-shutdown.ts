@@ -37,7 +37,7 @@ export class NodeShutdown {
     const groupOf = ({ pod }: RunningPod) =>
       GROUPS.findLast(({ fromPriority }) => (pod.spec.priority ?? 0) >= fromPriority);
     this.#groups = GROUPS.map((group) => {
-      const pods = running.filter((one) => groupOf(one) === group);
+      const pods = running.filter((entry) => groupOf(entry) === group);
       const longest = Math.max(0, ...pods.map(({ pod }) => graceSecondsOf(pod)));
       return { pods, graceSeconds: Math.min(longest, group.graceSecondsMax) };
     }).filter(({ pods }) => pods.length > 0);
@@ -55,7 +55,7 @@ export class NodeShutdown {
     );
     const running = [...byUid].map(([uid, states]) => ({
       pod: known.find(({ metadata }) => metadata.uid === uid) ?? unknownPod(states[0]!),
-      podIP: sandboxes.find((one) => one.pod.uid === uid && one.running)?.ips[0] ?? '127.0.0.1',
+      podIP: sandboxes.find((sandbox) => sandbox.pod.uid === uid && sandbox.running)?.ips[0] ?? '127.0.0.1',
       containers: new Map(states.map((current) => [current.name, { current }])),
     }));
     return new NodeShutdown(services, running);

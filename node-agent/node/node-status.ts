@@ -186,7 +186,7 @@ export function sameStatus(a: Node['status'] | undefined, b: Node['status'] | un
 }
 
 function sameConditions(before: readonly Condition[], after: readonly Condition[]): boolean {
-  return before.length === after.length && before.every((one, i) => isSame(one, after[i]!));
+  return before.length === after.length && before.every((condition, i) => isSame(condition, after[i]!));
 }
 
 const isSame = (a: Condition, b: Condition): boolean =>

@@ -56,8 +56,8 @@ export class PodSync {
     };
     const generation = desired.storeGeneration;
     this.#seenGeneration = Math.max(this.#seenGeneration, generation);
-    const raised = generation > this.parts.desired.storeGeneration && generation > this.#reportedGeneration;
-    if (!raised || this.parts.pods.size === 0) return obey();
+    const bumped = generation > this.parts.desired.storeGeneration && generation > this.#reportedGeneration;
+    if (!bumped || this.parts.pods.size === 0) return obey();
     // Pods whose termination the store has forgotten are desired again. If other pods have taken their resources, they
     // must be rejected first; otherwise the control plane's accounting would have no room for the others.
     this.#apply({ kind: 'obey', pods: this.parts.desired.join(desired), removed: [] });

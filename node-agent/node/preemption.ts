@@ -58,8 +58,8 @@ function nearest(candidates: readonly Pod[], wanted: readonly Shortfall[]): Pod[
 }
 
 function isBetter(pod: Pod, best: Pod, lacks: readonly Shortfall[]): boolean {
-  const [distance, least] = [distanceOf(pod, lacks), distanceOf(best, lacks)];
-  return distance === least ? requestsLess(pod, best) : distance < least;
+  const [distance, min] = [distanceOf(pod, lacks), distanceOf(best, lacks)];
+  return distance === min ? requestsLess(pod, best) : distance < min;
 }
 
 /** Each resource has the same weight, regardless of its magnitude. */

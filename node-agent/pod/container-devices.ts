@@ -12,7 +12,7 @@ export function devicesOf({
 }: Pick<StartRequest, 'pod' | 'container' | 'volumePaths'>): Device[] {
   return (container.volumeDevices ?? []).map(({ name, devicePath }) => {
     const hostPath = volumePaths.get(name);
-    const volume = pod.spec.volumes?.find((one) => one.name === name);
+    const volume = pod.spec.volumes?.find((candidate) => candidate.name === name);
     if (hostPath === undefined || !volume)
       throw new ContainerConfigError(`cannot find volume "${name}" to pass into container "${container.name}"`);
     return { hostPath, containerPath: devicePath, permissions: isReadOnlyClaim(volume) ? 'r' : 'mrw' };

@@ -23,7 +23,7 @@ export const isReadOnlyClaim = ({ persistentVolumeClaim }: Volume): boolean => p
  * follow symlinks that a container left in them.
  */
 function isReadOnly({ spec }: Pod, name: string): boolean {
-  const volume = spec.volumes?.find((one) => one.name === name);
+  const volume = spec.volumes?.find((candidate) => candidate.name === name);
   return volume !== undefined && (hasContent(volume) || volume.image !== undefined || isReadOnlyClaim(volume));
 }
 
@@ -70,8 +70,11 @@ export async function buildMounts(
 /**
  * Whether submounts are read-only too. Throws ContainerConfigError if that is required but the runtime cannot do it.
  */
-function isRecursiveReadOnly({ name, recursiveReadOnly: wanted = 'Disabled' }: VolumeMount, can: boolean): boolean {
-  if (can || wanted !== 'Enabled') return can && wanted !== 'Disabled';
+function isRecursiveReadOnly(
+  { name, recursiveReadOnly: wanted = 'Disabled' }: VolumeMount,
+  isSupported: boolean,
+): boolean {
+  if (isSupported || wanted !== 'Enabled') return isSupported && wanted !== 'Disabled';
   const reason = 'requested recursive read-only mode, but it is not supported by the runtime';
   throw new ContainerConfigError(`failed to resolve recursive read-only mode: volume "${name}" ${reason}`);
 }

@@ -30,10 +30,10 @@ export async function ensureImage(
   const policy = container.imagePullPolicy ?? pullPolicyOf(reference);
   const event = (type: 'Normal' | 'Warning', reason: string, message: string) =>
     services.event(pod, type, reason, message, container.name);
-  const wrong = validateImageReference(reference);
-  if (wrong !== undefined) {
+  const invalid = validateImageReference(reference);
+  if (invalid !== undefined) {
     const quoted = JSON.stringify(reference);
-    const message = `Failed to apply default image tag ${quoted}: couldn't parse image name ${quoted}: ${wrong}`;
+    const message = `Failed to apply default image tag ${quoted}: couldn't parse image name ${quoted}: ${invalid}`;
     event('Warning', 'InspectFailed', message);
     throw new StartError('InvalidImageName', message, agentLimits.backOffMs);
   }

@@ -31,7 +31,7 @@ export function oomScoreOf(pod: Pod, container: Container, nodeMemoryBytes: numb
   const { priorityClassName, containers, initContainers = [] } = pod.spec;
   if (priorityClassName === NODE_CRITICAL && isCritical(pod)) return -997;
   const serves = isSidecar(container) && initContainers.some(({ name }) => name === container.name);
-  const least = serves ? Math.min(...containers.map(requestOf)) : 0;
-  const request = Math.max(requestOf(container), least) + shareOf(pod);
+  const min = serves ? Math.min(...containers.map(requestOf)) : 0;
+  const request = Math.max(requestOf(container), min) + shareOf(pod);
   return oomScoreAdjOf(qosOf(pod), request, Math.max(nodeMemoryBytes, 1));
 }

@@ -65,12 +65,12 @@ function withTime(pod: Pod, draft: Draft, before: readonly Condition[], time: st
   } as Condition;
 }
 
-const listed = (names: readonly string[]): string => `[${names.join(' ')}]`;
+const formatList = (names: readonly string[]): string => `[${names.join(' ')}]`;
 
 function messageOf(unknown: readonly string[], unready: readonly string[], word: string): string {
   const parts: string[] = [];
-  if (unknown.length > 0) parts.push(`containers with unknown status: ${listed(unknown)}`);
-  if (unready.length > 0) parts.push(`containers with ${word} status: ${listed(unready)}`);
+  if (unknown.length > 0) parts.push(`containers with unknown status: ${formatList(unknown)}`);
+  if (unready.length > 0) parts.push(`containers with ${word} status: ${formatList(unready)}`);
   return parts.join(', ');
 }
 
@@ -93,7 +93,8 @@ function initializedOf(pod: Pod, phase: Phase, statuses: Statuses, before: reado
     const status = statuses.get(name);
     return status?.state?.running || status?.state?.terminated;
   });
-  if (begun || before.some((one) => one.type === type && one.status === 'True')) return { type, status: 'True' };
+  if (begun || before.some((condition) => condition.type === type && condition.status === 'True'))
+    return { type, status: 'True' };
   const init = pod.spec.initContainers ?? [];
   const unknown = init.filter(({ name }) => !statuses.has(name)).map(({ name }) => name);
   const incomplete = init.filter((container) => isIncomplete(container, statuses)).map(({ name }) => name);

@@ -39,8 +39,11 @@ export function writableStorageOf({ metadata, spec }: Pod): string[] {
 
 /** Whether a path in one list equals or contains a path in the other. */
 export function overlaps(directories: readonly string[], others: readonly string[]): boolean {
-  const isWithin = (one: string, outer: string) => one === outer || one.startsWith(outer === '/' ? '/' : `${outer}/`);
-  return directories.some((one) => others.some((other) => isWithin(one, other) || isWithin(other, one)));
+  const isWithin = (inner: string, outer: string) =>
+    inner === outer || inner.startsWith(outer === '/' ? '/' : `${outer}/`);
+  return directories.some((directory) =>
+    others.some((other) => isWithin(directory, other) || isWithin(other, directory)),
+  );
 }
 
 export const serializeFootprint = (pod: Pod): string => JSON.stringify(footprintOf(pod));

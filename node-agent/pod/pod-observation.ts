@@ -49,9 +49,9 @@ export function killForFailedProbe(
   graceSeconds: number | undefined,
 ): KillDecision {
   const reason = `failed ${type.toLowerCase()} probe`;
-  if (spec.initContainers?.some((one) => one.name === name))
+  if (spec.initContainers?.some((candidate) => candidate.name === name))
     return { id, message: `Init container ${name} ${reason}`, graceSeconds, restarts: true };
-  const own = spec.containers.find((one) => one.name === name)?.restartPolicy;
+  const own = spec.containers.find((candidate) => candidate.name === name)?.restartPolicy;
   const restarts = (own ?? spec.restartPolicy) !== 'Never';
   return { id, message: `Container ${name} ${reason}${restarts ? ', will be restarted' : ''}`, graceSeconds, restarts };
 }

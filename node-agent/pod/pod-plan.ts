@@ -85,7 +85,9 @@ class Planner implements PodPlan {
   /** Kills containers of the previous round when all containers must restart. Returns true while any of them runs. */
   #killPreviousRound(): boolean {
     const round = roundOf(this.pod, this.seen);
-    const old = [...this.seen.containers.values()].filter((one) => isRunning(one) && isOfEarlierRound(one, round));
+    const old = [...this.seen.containers.values()].filter(
+      (candidate) => isRunning(candidate) && isOfEarlierRound(candidate, round),
+    );
     for (const { current } of old) this.#kill(current, RESTART_ALL_MESSAGE, 0);
     return old.length > 0;
   }

@@ -25,11 +25,11 @@ export async function serveStream(
     await serve(runtime, actor, open, stream);
     stream.close();
   } catch (error) {
-    stream.close(asStatus(error as Error));
+    stream.close(toStatusError(error as Error));
   }
 }
 
-function asStatus(error: Error): Error {
+function toStatusError(error: Error): Error {
   if (error instanceof StatusError) return error;
   if (error instanceof RuntimeError && error.kind === 'not-found') return new BadRequestError(error.message);
   return new InternalError(error.message);

@@ -15,10 +15,10 @@ interface Entry {
  * credentials come last.
  */
 export function authsFor(image: string, secrets: readonly Secret[], own: readonly string[] = []): RegistryAuth[] {
-  return [...matching(image, secrets.map(entriesOf)), ...matching(image, own.map(loginsOf))];
+  return [...findMatchingAuths(image, secrets.map(entriesOf)), ...findMatchingAuths(image, own.map(loginsOf))];
 }
 
-function matching(image: string, all: readonly Record<string, Entry>[]): RegistryAuth[] {
+function findMatchingAuths(image: string, all: readonly Record<string, Entry>[]): RegistryAuth[] {
   const found = all.flatMap(Object.entries<Entry>).flatMap(([server, entry]) => {
     const length = matchRegistryPattern(server, image);
     return length === undefined ? [] : [{ length, auth: authOf(server, entry) }];
@@ -29,11 +29,11 @@ function matching(image: string, all: readonly Record<string, Entry>[]): Registr
 function entriesOf({ data }: Secret): Record<string, Entry> {
   const textOf = (base64: string) => Buffer.from(base64, 'base64').toString();
   const [json, legacy] = [data?.['.dockerconfigjson'], data?.['.dockercfg']];
-  return json ? loginsOf(textOf(json)) : withPasswords(legacy ? parsed(textOf(legacy)) : undefined);
+  return json ? loginsOf(textOf(json)) : withPasswords(legacy ? tryParseJson(textOf(legacy)) : undefined);
 }
 
 const loginsOf = (text: string): Record<string, Entry> =>
-  withPasswords(parsed<{ auths?: Record<string, Entry> }>(text)?.auths);
+  withPasswords(tryParseJson<{ auths?: Record<string, Entry> }>(text)?.auths);
 
 /** Drops entries without credentials, such as those that a credential helper stores. */
 function withPasswords(entries: Record<string, Entry> = {}): Record<string, Entry> {
@@ -42,7 +42,7 @@ function withPasswords(entries: Record<string, Entry> = {}): Record<string, Entr
 }
 
 /** Ignores invalid JSON. The pull then fails as unauthorized. */
-function parsed<T extends object>(text: string): T | undefined {
+function tryParseJson<T extends object>(text: string): T | undefined {
   try {
     return (JSON.parse(text) as T | null) ?? undefined;
   } catch {

@@ -43,29 +43,29 @@ export function resizingOf(
   if (given === resourcesText(pod, container)) return undefined;
   // Containers created by older versions have no resources label. Use the status from the API and apply the resources
   // again.
-  const has = given === undefined ? reportedResources(pod, container) : (JSON.parse(given) as Resources);
-  const others = namesThatDiffer(effective(pod, container), has);
+  const actual = given === undefined ? reportedResources(pod, container) : (JSON.parse(given) as Resources);
+  const others = namesThatDiffer(effective(pod, container), actual);
   if (others.length === 0 && given !== undefined) return undefined;
-  const own = ownOf(has, container);
+  const own = ownOf(actual, container);
   return { has: own, changed: namesThatDiffer(container.resources ?? {}, own) };
 }
 
-const namesThatDiffer = ({ limits, requests }: Resources, has: Resources): readonly string[] =>
+const namesThatDiffer = ({ limits, requests }: Resources, actual: Resources): readonly string[] =>
   ['cpu', 'memory'].filter(
-    (name) => !isSame(limits?.[name], has.limits?.[name]) || !isSame(requests?.[name], has.requests?.[name]),
+    (name) => !isSame(limits?.[name], actual.limits?.[name]) || !isSame(requests?.[name], actual.requests?.[name]),
   );
 
 /** Drops the limits inherited from the pod, which are reported at pod level. */
-function ownOf(has: Resources, { resources }: Container): Resources {
-  if (!has.limits) return has;
-  const own = Object.entries(has.limits).filter(([name]) => resources?.limits?.[name] !== undefined);
-  const { limits: _, ...others } = has;
+function ownOf(actual: Resources, { resources }: Container): Resources {
+  if (!actual.limits) return actual;
+  const own = Object.entries(actual.limits).filter(([name]) => resources?.limits?.[name] !== undefined);
+  const { limits: _, ...others } = actual;
   return own.length > 0 ? { ...others, limits: Object.fromEntries(own) } : others;
 }
 
 function reportedResources({ status }: Pod, { name, resources = {} }: Container): Resources {
   const statuses = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
-  return statuses.find((one) => one.name === name)?.resources ?? resources;
+  return statuses.find((candidate) => candidate.name === name)?.resources ?? resources;
 }
 
 const isSame = (a: string | number | undefined, b: string | number | undefined): boolean =>
@@ -75,8 +75,8 @@ const isSame = (a: string | number | undefined, b: string | number | undefined):
 export function resizeInProgress(pod: Pod, seen: PodObservation): { reason?: string; message?: string } | undefined {
   if (isUnchanged(pod)) return undefined;
   const { containers, initContainers = [] } = pod.spec;
-  const resized = [...initContainers, ...containers].filter((one) =>
-    resizingOf(pod, one, seen.containers.get(one.name)),
+  const resized = [...initContainers, ...containers].filter((container) =>
+    resizingOf(pod, container, seen.containers.get(container.name)),
   );
   if (resized.length === 0) return undefined;
   const message = resized.map(({ name }) => seen.containers.get(name)?.resizeError).find(Boolean);
@@ -99,9 +99,9 @@ export function withAllocatedResources(pod: Pod): Pod {
   if (isUnchanged(pod)) return pod;
   const whole = pod.spec.resources && (pod.status?.resources ?? pod.spec.resources);
   const before = withResources(pod, whole, (container) => reportedResources(pod, container));
-  const had: Amounts = podRequests(before.spec);
+  const previous: Amounts = podRequests(before.spec);
   const asks = Object.entries(podRequests(pod.spec));
-  return asks.some(([name, amount]) => amount > (had[name] ?? 0)) ? before : pod;
+  return asks.some(([name, amount]) => amount > (previous[name] ?? 0)) ? before : pod;
 }
 
 function withResources(

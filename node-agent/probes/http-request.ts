@@ -62,24 +62,25 @@ function requestPath(text: string): string {
   const [address = '', ...fragment] = text.split('#');
   const local = address.replace(/^[a-z][a-z\d+.-]*:(?=\/)/i, '').replace(/^\/\/[^/?]*/, '');
   const [path = '', ...query] = local.split('?');
-  if (hasControls(text) || BROKEN.test(path) || BROKEN.test(fragment.join('#'))) return rooted(escaped(text));
+  if (hasControls(text) || BROKEN.test(path) || BROKEN.test(fragment.join('#')))
+    return withLeadingSlash(percentEncode(text));
   const search = query.length > 0 ? `?${query.join('?').replaceAll(' ', '%20')}` : '';
-  return rooted(VALID_PATH.test(path) ? path : escaped(unescaped(path))) + search;
+  return withLeadingSlash(VALID_PATH.test(path) ? path : percentEncode(percentDecode(path))) + search;
 }
 
-const rooted = (path: string): string => (path.startsWith('/') ? path : `/${path}`);
+const withLeadingSlash = (path: string): string => (path.startsWith('/') ? path : `/${path}`);
 
 const hasControls = (text: string): boolean => Buffer.from(text).some((byte) => byte < 0x20 || byte === 0x7f);
 
 /** Decodes to bytes, because percent-escapes need not be valid UTF-8. */
-const unescaped = (path: string): Buffer =>
+const percentDecode = (path: string): Buffer =>
   Buffer.concat(
     path
       .split(/(%[\da-f]{2})/i)
       .map((part, i) => (i % 2 === 1 ? Buffer.from(part.slice(1), 'hex') : Buffer.from(part))),
   );
 
-const escaped = (path: string | Buffer): string =>
+const percentEncode = (path: string | Buffer): string =>
   Buffer.from(path)
     .toString('latin1')
     .replace(ESCAPED, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`);

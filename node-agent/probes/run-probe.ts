@@ -37,27 +37,27 @@ const OUTPUT_CHARACTERS_MAX = 10_240;
 const TRIES_MAX = 3;
 
 /** Never rejects. */
-export async function runProbe(probe: Probe, target: ProbeTarget, means: ProbeMeans): Promise<ProbeResult> {
-  let result = await tryOnce(probe, target, means);
+export async function runProbe(probe: Probe, target: ProbeTarget, deps: ProbeMeans): Promise<ProbeResult> {
+  let result = await tryOnce(probe, target, deps);
   for (let tries = 1; result.kind === 'errored' && tries < TRIES_MAX; tries++)
-    result = await tryOnce(probe, target, means);
+    result = await tryOnce(probe, target, deps);
   return result;
 }
 
-async function tryOnce(probe: Probe, target: ProbeTarget, means: ProbeMeans): Promise<ProbeResult> {
+async function tryOnce(probe: Probe, target: ProbeTarget, deps: ProbeMeans): Promise<ProbeResult> {
   const timeoutMs = (probe.timeoutSeconds || 1) * 1_000;
   try {
     if (probe.exec)
-      return await means.slots.run(() =>
-        execProbe(expandedCommand(probe.exec?.command ?? [], target.container), target, means, timeoutMs),
+      return await deps.slots.run(() =>
+        execProbe(expandedCommand(probe.exec?.command ?? [], target.container), target, deps, timeoutMs),
       );
-    if (probe.httpGet) return await httpProbe(probe.httpGet, target, means, timeoutMs);
+    if (probe.httpGet) return await httpProbe(probe.httpGet, target, deps, timeoutMs);
     const host = probe.tcpSocket?.host || target.podIP;
     if (probe.tcpSocket) {
       const port = portOf(probe.tcpSocket.port, target.container);
-      return await attempt(() => means.transport.tcp(host, port, timeoutMs));
+      return await attempt(() => deps.transport.tcp(host, port, timeoutMs));
     }
-    if (probe.grpc) return await grpcProbe(probe.grpc, target, means, timeoutMs);
+    if (probe.grpc) return await grpcProbe(probe.grpc, target, deps, timeoutMs);
     return { kind: 'errored', message: `missing probe handler for ${target.container.name}` };
   } catch (error) {
     return { kind: 'errored', message: (error as Error).message };
@@ -79,7 +79,7 @@ async function attempt(work: () => Promise<void>): Promise<ProbeResult> {
  */
 export function expandedCommand(command: readonly string[], { env }: Pick<Container, 'env'>): string[] {
   const lookUp = (name: string) => {
-    const variable = env?.findLast((one) => one.name === name);
+    const variable = env?.findLast((entry) => entry.name === name);
     return variable && (variable.value ?? '');
   };
   return command.map((text) => expand(text, lookUp));
@@ -88,11 +88,11 @@ export function expandedCommand(command: readonly string[], { env }: Pick<Contai
 async function execProbe(
   command: readonly string[],
   target: ProbeTarget,
-  means: ProbeMeans,
+  deps: ProbeMeans,
   timeoutMs: number,
 ): Promise<ProbeResult> {
   try {
-    const { exitCode, output } = await means.runtime.execSync(target.containerId, command, timeoutMs);
+    const { exitCode, output } = await deps.runtime.execSync(target.containerId, command, timeoutMs);
     return exitCode === 0 ? success : { kind: 'failure', message: output.slice(0, OUTPUT_CHARACTERS_MAX) };
   } catch (error) {
     if (!(error instanceof RuntimeError) || error.kind !== 'timeout') throw error;
@@ -103,16 +103,11 @@ async function execProbe(
   }
 }
 
-async function httpProbe(
-  get: HttpGet,
-  target: ProbeTarget,
-  means: ProbeMeans,
-  timeoutMs: number,
-): Promise<ProbeResult> {
+async function httpProbe(get: HttpGet, target: ProbeTarget, deps: ProbeMeans, timeoutMs: number): Promise<ProbeResult> {
   const request = httpRequest(get, target.container, target.podIP, timeoutMs, 'probe');
   let answer: { readonly status: number; readonly body: string };
   try {
-    answer = await means.transport.http(request);
+    answer = await deps.transport.http(request);
   } catch (error) {
     return { kind: 'failure', message: `Get "${urlOf(request)}": ${(error as Error).message}` };
   }
@@ -126,11 +121,11 @@ async function httpProbe(
 async function grpcProbe(
   grpc: NonNullable<Probe['grpc']>,
   target: ProbeTarget,
-  means: ProbeMeans,
+  deps: ProbeMeans,
   timeoutMs: number,
 ): Promise<ProbeResult> {
   try {
-    const answer = await means.transport.grpc(target.podIP, grpc.port, grpc.service ?? '', timeoutMs);
+    const answer = await deps.transport.grpc(target.podIP, grpc.port, grpc.service ?? '', timeoutMs);
     return answer === 'SERVING'
       ? success
       : { kind: 'failure', message: `service unhealthy (responded with "${answer}")` };

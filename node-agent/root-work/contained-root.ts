@@ -31,7 +31,7 @@ export class ContainedRoot {
 
   /** Throws VolumeError. */
   readonly run: RootWork = async (task) => {
-    const whyNotOurselves = await tried(task);
+    const whyNotOurselves = await tryAsCurrentUser(task);
     if (whyNotOurselves === undefined) return;
     const reason = await this.#send(task).catch(
       (error: unknown) => `${whyNotOurselves}; the retry as root in a Docker container failed too: ${messageOf(error)}`,
@@ -91,7 +91,7 @@ export class ContainedRoot {
 }
 
 /** Attempts the task as the current user. Returns the error message, or undefined on success. */
-async function tried(task: RootTask): Promise<string | undefined> {
+async function tryAsCurrentUser(task: RootTask): Promise<string | undefined> {
   // Directories that a non-root user creates in a volume do not keep the volume's group.
   if (task.kind === 'sub-path') return 'preparing a subPath requires root';
   return performRootTask(task).then(() => undefined, messageOf);

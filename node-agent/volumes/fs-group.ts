@@ -30,11 +30,11 @@ async function isDone(root: string, { gid, readOnly }: FsGroup): Promise<boolean
 }
 
 /** Changes a directory after its contents, so that the root matches only once everything is done. */
-async function own(path: string, group: FsGroup): Promise<void> {
+async function changeGroup(path: string, group: FsGroup): Promise<void> {
   const stat = await lstat(path);
   for (const name of stat.isDirectory() ? await readdir(path) : []) {
     // Files may disappear, since other pods may be using the volume.
-    await own(join(path, name), group).catch((error: NodeJS.ErrnoException) => {
+    await changeGroup(join(path, name), group).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
     });
   }
@@ -48,5 +48,5 @@ async function own(path: string, group: FsGroup): Promise<void> {
 /** Recursively applies chgrp, g+rwX (g+rX if read-only), and setgid on directories. Idempotent. */
 export async function applyFsGroup(root: string, group: FsGroup): Promise<void> {
   if (group.onRootMismatch && (await isDone(root, group))) return;
-  await own(root, group);
+  await changeGroup(root, group);
 }

@@ -7,14 +7,14 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 const UNMOUNT_MS = 10_000;
 
-const unescaped = (path: string) =>
+const unescapePath = (path: string) =>
   path.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
 
 /** Returns the mount points in a mountinfo text in stacking order: the last is on top. */
 export function mountPoints(mountinfo: string): string[] {
   return mountinfo.split('\n').flatMap((line) => {
     const point = line.split(' ')[4];
-    return point ? [unescaped(point)] : [];
+    return point ? [unescapePath(point)] : [];
   });
 }
 

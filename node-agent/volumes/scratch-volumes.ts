@@ -36,9 +36,9 @@ export class ScratchVolumes {
 
   /** Caps the size at the pod's memory limit, or else at the node's allocatable memory. */
   #sizeInMemory(pod: Pod, sizeLimit: string | number | undefined): number | undefined {
-    const most = podCgroupResourcesOf(pod).memoryBytesMax || this.allocatable().memoryBytes;
+    const max = podCgroupResourcesOf(pod).memoryBytesMax || this.allocatable().memoryBytes;
     const wanted = sizeLimit === undefined ? 0 : valueOf(sizeLimit);
-    const size = wanted > 0 && (most === 0 || wanted < most) ? wanted : most;
+    const size = wanted > 0 && (max === 0 || wanted < max) ? wanted : max;
     return size > 0 ? size : undefined;
   }
 

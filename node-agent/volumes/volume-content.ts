@@ -140,7 +140,7 @@ async function projectedFiles({ sources = [], defaultMode = DEFAULT_MODE }: Proj
   return files;
 }
 
-function checked(files: readonly [string, VolumeFile][]): VolumeContent {
+function validateFiles(files: readonly [string, VolumeFile][]): VolumeContent {
   for (const [path] of files) {
     const parts = path.split('/');
     if (path.startsWith('/') || parts.some((part) => part === '..' || part === '') || path.startsWith('..')) {
@@ -153,9 +153,10 @@ function checked(files: readonly [string, VolumeFile][]): VolumeContent {
 /** Returns the volume's current desired files. Throws VolumeError with the kubelet's messages. */
 export async function contentOf(volume: Volume, context: ContentContext): Promise<VolumeContent> {
   const { configMap, secret, downwardAPI, projected } = volume;
-  if (configMap) return checked(await configMapFiles(configMap, configMap.defaultMode ?? DEFAULT_MODE, context));
-  if (secret) return checked(await secretFiles(secret, secret.defaultMode ?? DEFAULT_MODE, context));
-  if (downwardAPI) return checked(downwardFiles(downwardAPI.items, downwardAPI.defaultMode ?? DEFAULT_MODE, context));
-  if (projected) return checked(await projectedFiles(projected, context));
+  if (configMap) return validateFiles(await configMapFiles(configMap, configMap.defaultMode ?? DEFAULT_MODE, context));
+  if (secret) return validateFiles(await secretFiles(secret, secret.defaultMode ?? DEFAULT_MODE, context));
+  if (downwardAPI)
+    return validateFiles(downwardFiles(downwardAPI.items, downwardAPI.defaultMode ?? DEFAULT_MODE, context));
+  if (projected) return validateFiles(await projectedFiles(projected, context));
   return new Map();
 }

@@ -37,14 +37,18 @@ export async function callOver<Q extends Fields, A extends Fields>(
   });
   stream.end(framed(encode(requestType, request)));
   try {
-    await ended(stream, (bytes) => onMessage(decode(reply, bytes)), signal);
+    await waitForEnd(stream, (bytes) => onMessage(decode(reply, bytes)), signal);
   } finally {
     stream.destroy();
   }
 }
 
 /** A stream that closes without a status is reported as Unavailable: the outcome of the call is unknown. */
-function ended(stream: ClientHttp2Stream, onMessage: (bytes: Buffer) => void, signal?: AbortSignal): Promise<void> {
+function waitForEnd(
+  stream: ClientHttp2Stream,
+  onMessage: (bytes: Buffer) => void,
+  signal?: AbortSignal,
+): Promise<void> {
   return new Promise((resolve, reject) => {
     const cancel = () => {
       reject(signal?.reason as Error);
@@ -71,7 +75,7 @@ function ended(stream: ClientHttp2Stream, onMessage: (bytes: Buffer) => void, si
     stream.on('close', () => {
       if (status === '0') resolve();
       else if (status === '') reject(new GrpcError(grpcCode.unavailable, 'the connection was closed'));
-      else reject(new GrpcError(Number(status), unescaped(text)));
+      else reject(new GrpcError(Number(status), percentDecode(text)));
     });
   });
 }
@@ -83,7 +87,7 @@ function brokenBy(error: Error): GrpcError {
 }
 
 /** Percent-decodes `grpc-message`. Tolerates malformed escapes and invalid UTF-8. */
-const unescaped = (message: string): string =>
+const percentDecode = (message: string): string =>
   Buffer.from(
     message.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
     'latin1',

@@ -45,8 +45,8 @@ export class AdminFaults {
     return this.#done(token !== undefined, `${type}#${slot}`, `dropped at epoch ${token?.epoch}`);
   }
 
-  #done(isDone: boolean, what: string, how = ''): ChaosResult {
+  #done(isDone: boolean, what: string, detail = ''): ChaosResult {
     const { host } = this.host.membership;
-    return { isDone, what: isDone ? `${host}: ${what} ${how}` : `${host}: ${what} is not on this host` };
+    return { isDone, what: isDone ? `${host}: ${what} ${detail}` : `${host}: ${what} is not on this host` };
   }
 }

@@ -68,7 +68,7 @@ export class AdminReports {
     const { controllers } = this.host;
     const own = controllerType(name);
     if (controllers.types.includes(own)) return own;
-    return controllers.types.find((type) => controllers.stats(type).some((one) => one.name === name));
+    return controllers.types.find((type) => controllers.stats(type).some((stats) => stats.name === name));
   }
 
   #type(type: string, kind: TypeReport['kind'], getStats: (slot: number) => ShardStats): TypeReport {
@@ -119,12 +119,12 @@ export class AdminReports {
     const token = this.host.shards.token(type, 0);
     if (!token) return { kind: 'elsewhere' };
     const name = address.replace(/^controller-/, '');
-    const worker = this.#workers(type).find((one) => one.address === name);
+    const worker = this.#workers(type).find((candidate) => candidate.address === name);
     return { kind: 'controller', ...this.#owned(name, type, 0, token), ...actorStatusFields(worker) };
   }
 
   #interleaving(address: string, type: string, slot: number, token: OwnerToken): OwnedActorReport {
-    const live = this.#activeActors(type, slot).find((one) => one.address === address);
+    const live = this.#activeActors(type, slot).find((candidate) => candidate.address === address);
     return { kind: 'interleaving', ...this.#owned(address, type, slot, token), ...actorStatusFields(live) };
   }
 
@@ -164,7 +164,7 @@ function summarizeShard(
   live: readonly RunningActorReport[],
   limited: (live: readonly RunningActorReport[]) => RunningActorReport[],
 ): ShardStats {
-  const sum = (of: (one: RunningActorReport) => number) => live.reduce((total, one) => total + of(one), 0);
+  const sum = (of: (actor: RunningActorReport) => number) => live.reduce((total, actor) => total + of(actor), 0);
   return {
     actors: live.length,
     waiting: sum(({ waiting }) => waiting),

@@ -152,7 +152,7 @@ function applyBatch(
     if (outcome.kind !== 'committed' || entry.write.kind === 'check') return;
     let group = groups.get(states);
     if (!group) groups.set(states, (group = { commits: [], indices: [] }));
-    group.commits.push(committed(entry, outcome, object));
+    group.commits.push(toCommittedEntry(entry, outcome, object));
     group.indices.push(i);
     entries.set(i, undefined);
   });
@@ -161,7 +161,7 @@ function applyBatch(
   return entries;
 }
 
-function committed(
+function toCommittedEntry(
   { key, write }: CommitEntry,
   { storeGeneration, revision }: CommitOutcome & { kind: 'committed' },
   object: KubeObject | undefined,

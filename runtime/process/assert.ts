@@ -1,6 +1,6 @@
 /** Throws if an invariant is broken. Replaces `node:assert`, which takes longer to load than ten of our modules. */
-export function assert(isSo: unknown, message: string): asserts isSo {
-  if (!isSo) throw new AssertionError(message);
+export function assert(condition: unknown, message: string): asserts condition {
+  if (!condition) throw new AssertionError(message);
 }
 
 class AssertionError extends Error {

@@ -49,14 +49,14 @@ export class ChaosBus extends ForwardingBus {
   }
 
   override subscribe(subject: string, handler: EventHandler): Subscription {
-    let isOver = false;
+    let isDone = false;
     const deliver: EventHandler = (message, at) => {
-      if (!isOver) handler(message, at);
+      if (!isDone) handler(message, at);
     };
     const subscription = this.bus.subscribe(subject, (message, at) => this.#received(deliver, message, at));
     return {
       end: () => {
-        isOver = true;
+        isDone = true;
         subscription.end();
       },
     };

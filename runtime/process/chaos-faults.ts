@@ -63,12 +63,12 @@ export class ChaosFaults {
     this.#prune();
     let [isLost, isDoubled, delayMs] = [false, false, 0];
     for (const active of this.#active) {
-      const { effect, rate, delayMs: most, subject: pattern } = active.fault;
+      const { effect, rate, delayMs: max, subject: pattern } = active.fault;
       if (!matchesPattern(pattern, subject) || this.random.next() >= rate) continue;
       active.struck++;
       if (effect === 'drop') isLost = true;
       else if (effect === 'duplicate') isDoubled = true;
-      else delayMs += this.random.next() * most;
+      else delayMs += this.random.next() * max;
     }
     return { isLost, isDoubled, delayMs: this.#held < limits.heldMax ? delayMs : 0 };
   }
@@ -99,7 +99,7 @@ function isExempt(subject: string): boolean {
 }
 
 function assertBounded({ effect, subject, rate, delayMs, forMs }: BusFault): void {
-  const inside = (value: number, most: number) => Number.isFinite(value) && value >= 0 && value <= most;
+  const inside = (value: number, max: number) => Number.isFinite(value) && value >= 0 && value <= max;
   if (!['drop', 'delay', 'duplicate'].includes(effect)) throw new BadRequestError(`unknown fault ${effect}`);
   if (typeof subject !== 'string' || !/^[\w*>-]+(\.[\w*>-]+)*$/.test(subject) || subject.length > 200)
     throw new BadRequestError(`${JSON.stringify(subject)} is not a valid bus subject`);

@@ -158,7 +158,7 @@ export class ControllerRunner {
   #isBehind(seen: RevisionsSeen): boolean {
     for (const [type, version] of seen) {
       const cache = this.parts.caches.loaded(type);
-      if (cache && lacks(cache, version)) return true;
+      if (cache && isBehind(cache, version)) return true;
     }
     return false;
   }
@@ -172,9 +172,9 @@ export class ControllerRunner {
     if (!seen) return;
     for (const [type, version] of seen) {
       const cache = this.parts.caches.loaded(type);
-      if (!cache || !lacks(cache, version)) continue;
+      if (!cache || !isBehind(cache, version)) continue;
       await cache.reached(version.revision, viewWaitMs, version.storeGeneration);
-      if (lacks(cache, version))
+      if (isBehind(cache, version))
         throw new ServiceUnavailableError(`the cache of ${type} has not caught up with this controller's writes`);
     }
     this.#ownWrites.delete(key);
@@ -196,7 +196,7 @@ export class ControllerRunner {
 }
 
 /** Whether the cache is behind a version. False in a later store generation: what is missing there is lost for good. */
-function lacks(cache: ResourceCache, { storeGeneration, revision }: ResourceVersion): boolean {
+function isBehind(cache: ResourceCache, { storeGeneration, revision }: ResourceVersion): boolean {
   if (cache.storeGeneration !== storeGeneration) return cache.storeGeneration < storeGeneration;
   return cache.revision < revision;
 }

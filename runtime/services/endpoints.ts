@@ -95,10 +95,12 @@ export async function resolveEndpoints(
   if (!service) throw new Error(`service ${JSON.stringify(name)} not found`);
   const { spec } = service;
   if (spec?.type === 'ExternalName') return [{ address: spec.externalName ?? '', port }];
-  const served = spec?.ports?.find((one) => one.port === port);
+  const served = spec?.ports?.find((servicePort) => servicePort.port === port);
   if (!served) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const endpoints = await endpointsOf(service, served, (type) => caches.of(type));
-  const destinations = endpoints.flatMap((one) => (one.pod ? (podDestination(one.pod, one.port) ?? []) : one));
+  const destinations = endpoints.flatMap((endpoint) =>
+    endpoint.pod ? (podDestination(endpoint.pod, endpoint.port) ?? []) : endpoint,
+  );
   const chosen = Math.floor(random.next() * destinations.length);
   const [first, ...others] = [...destinations.slice(chosen), ...destinations.slice(0, chosen)];
   if (!first) throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);

@@ -20,14 +20,14 @@ export interface KeyRange {
   readonly end: Buffer;
 }
 
-function named(kind: number, name: string): Buffer {
+function namedKey(kind: number, name: string): Buffer {
   const key = Buffer.allocUnsafe(1 + Buffer.byteLength(name));
   key[0] = kind;
   key.write(name, 1);
   return key;
 }
 
-function typed(kind: number, typeId: number, extra: number): Buffer {
+function typedKey(kind: number, typeId: number, extra: number): Buffer {
   const key = Buffer.allocUnsafe(3 + extra);
   key[0] = kind;
   key.writeUInt16BE(typeId, 1);
@@ -35,27 +35,27 @@ function typed(kind: number, typeId: number, extra: number): Buffer {
 }
 
 function typedNamed(kind: number, typeId: number, name: string): Buffer {
-  const key = typed(kind, typeId, Buffer.byteLength(name));
+  const key = typedKey(kind, typeId, Buffer.byteLength(name));
   key.write(name, 3);
   return key;
 }
 
 function typedRevision(kind: number, typeId: number, revision: number): Buffer {
-  const key = typed(kind, typeId, 6);
+  const key = typedKey(kind, typeId, 6);
   key.writeUIntBE(revision, 3, 6);
   return key;
 }
 
 const all = (kind: number): KeyRange => ({ start: Buffer.from([kind]), end: Buffer.from([kind + 1]) });
 const allOfType = (kind: number, typeId: number): KeyRange => ({
-  start: typed(kind, typeId, 0),
-  end: typed(kind, typeId + 1, 0),
+  start: typedKey(kind, typeId, 0),
+  end: typedKey(kind, typeId + 1, 0),
 });
 
-export const incarnationKey = (incarnation: string) => named(INCARNATION, incarnation);
-export const recordKey = (name: string) => named(RECORD, name);
-export const typeKey = (typeId: number) => typed(TYPE, typeId, 0);
-export const claimsKey = (typeId: number) => typed(CLAIMS, typeId, 0);
+export const incarnationKey = (incarnation: string) => namedKey(INCARNATION, incarnation);
+export const recordKey = (name: string) => namedKey(RECORD, name);
+export const typeKey = (typeId: number) => typedKey(TYPE, typeId, 0);
+export const claimsKey = (typeId: number) => typedKey(CLAIMS, typeId, 0);
 export const guardKey = (typeId: number, name: string) => typedNamed(GUARD, typeId, name);
 export const snapshotKey = (typeId: number, key: string) => typedNamed(SNAPSHOT, typeId, key);
 export const logKey = (typeId: number, firstRevision: number) => typedRevision(LOG, typeId, firstRevision);

@@ -162,7 +162,7 @@ async function begin(
   const key = incarnationKey(incarnation);
   const raised = [readSeenGeneration(options.generationFile), options.clock.now()] as const;
   await writeFlushed(db, () => {
-    for (const life of incarnations) void db.remove(life.key);
+    for (const incarnationRecord of incarnations) void db.remove(incarnationRecord.key);
     void db.put(key, Buffer.from('open'));
     if (incarnations.length > 0) bumpAllGenerations(db, types, raised);
   });
@@ -208,9 +208,9 @@ const ledgersOf = (types: ReadonlyMap<StoreType, LmdbType>) => Array.from(types.
 const generationOf = ({ storeGeneration }: TypeLedger): number => storeGeneration;
 
 /** Every later life begins a generation of every type: the disk may have lost a tail, or be an older copy. */
-function bumpAllGenerations(db: Database, types: ReadonlyMap<StoreType, LmdbType>, raised: OpenedFile['raised']): void {
+function bumpAllGenerations(db: Database, types: ReadonlyMap<StoreType, LmdbType>, bumped: OpenedFile['raised']): void {
   for (const type of types.values()) {
-    type.ledger.raise(...raised);
+    type.ledger.raise(...bumped);
     void db.put(typeKey(type.id), type.record());
     void db.put(claimsKey(type.id), type.claimsRecord());
   }

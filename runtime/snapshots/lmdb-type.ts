@@ -294,12 +294,10 @@ export class LmdbType {
   #exceedsLimits(nowMs: number, isSpaceLow: boolean, headroom = 0): boolean {
     const { logEntriesMax, logBytesMax } = this.limits;
     const logAgeMaxMs = isSpaceLow ? Math.min(LOW_SPACE_LOG_AGE_MS, this.limits.logAgeMaxMs) : this.limits.logAgeMaxMs;
-    const most = (limit: number) => limit - Math.floor(limit * headroom);
+    const max = (limit: number) => limit - Math.floor(limit * headroom);
     const entries = this.ledger.revision - this.#oldest + 1;
     return (
-      entries > most(logEntriesMax) ||
-      this.#logBytes > most(logBytesMax) ||
-      this.#oldestAtMs < nowMs - most(logAgeMaxMs)
+      entries > max(logEntriesMax) || this.#logBytes > max(logBytesMax) || this.#oldestAtMs < nowMs - max(logAgeMaxMs)
     );
   }
 

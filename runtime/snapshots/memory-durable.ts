@@ -47,7 +47,7 @@ export class DurableType {
       this.#logBytes += log.bytes?.byteLength ?? 0;
       if (log.key === undefined) continue;
       if (log.kind === 'delete') this.snapshots.delete(log.key);
-      else this.snapshots.set(log.key, { key: log.key, slot, ...stored(log) });
+      else this.snapshots.set(log.key, { key: log.key, slot, ...toStored(log) });
       if (askId !== undefined) this.#asks.push({ askId, slot, revision: log.revision, key: log.key, atMs: nowMs });
     }
     this.#trim(nowMs);
@@ -128,6 +128,6 @@ export class DurableType {
   }
 }
 
-function stored({ revision, storeGeneration, bytes }: LogEntry) {
+function toStored({ revision, storeGeneration, bytes }: LogEntry) {
   return { revision, storeGeneration, bytes: bytes ?? new Uint8Array() };
 }

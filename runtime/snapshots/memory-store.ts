@@ -78,17 +78,17 @@ export class MemoryStore implements SnapshotStore {
   }
 
   /**
-   * Restarts the store from its durable state. If `raised` is true, the generation is bumped at once, as in the
+   * Restarts the store from its durable state. If `bumped` is true, the generation is bumped at once, as in the
    * embedded store. Otherwise it behaves like a restarted server: until `raise`, commits get the outcome `generation`
    * and no claims are granted.
    */
-  reopen(incarnation: string, raised = true): void {
+  reopen(incarnation: string, bumped = true): void {
     this.crash();
     this.#runId = incarnation;
     this.#fresh = false;
     this.#bumped = new Set();
     this.#ledgers = new Map([...this.#durable].map(([type, durable]) => [type, durable.ledger()]));
-    if (raised) for (const type of this.#ledgers.keys()) this.#bumpGeneration(type, 0)();
+    if (bumped) for (const type of this.#ledgers.keys()) this.#bumpGeneration(type, 0)();
   }
 
   /** Returns a copy of the durable state. */

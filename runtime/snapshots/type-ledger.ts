@@ -168,6 +168,6 @@ export function assertWithinLimits(entries: readonly CommitEntry[], limits: Stor
       'a write must have a key and an expected revision',
     );
   }
-  const most = entries.length === 1 ? limits.entryBytesMax : limits.batchBytesMax;
-  assert(bytes <= most, `a batch of ${entries.length} entries holds at most ${most} bytes, not ${bytes}`);
+  const max = entries.length === 1 ? limits.entryBytesMax : limits.batchBytesMax;
+  assert(bytes <= max, `a batch of ${entries.length} entries holds at most ${max} bytes, not ${bytes}`);
 }

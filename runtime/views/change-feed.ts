@@ -275,9 +275,9 @@ export class ChangeFeed {
         await this.#load();
         continue;
       }
-      const raised = read.entries.find((entry) => entry.storeGeneration > this.#syncedGeneration);
-      if (raised) {
-        this.#acceptGeneration(raised.storeGeneration);
+      const bumped = read.entries.find((entry) => entry.storeGeneration > this.#syncedGeneration);
+      if (bumped) {
+        this.#acceptGeneration(bumped.storeGeneration);
         continue;
       }
       if (this.#syncedGeneration < this.#seenGeneration) continue;

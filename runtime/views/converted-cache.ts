@@ -122,7 +122,7 @@ export class ConvertedCache {
     const changes = this.#pending.splice(0, batchMax).filter(({ revision }) => revision > cache.revision);
     const objects = await this.#convert(changes.map(({ entry }) => entry?.object));
     if (this.#isReloadDue || changes.length === 0) return;
-    cache.applyCommits(changes.map((change, i) => committed(change, objects[i])));
+    cache.applyCommits(changes.map((change, i) => toCommitted(change, objects[i])));
   }
 
   /** Converts the objects, leaving undefined elements in place. */
@@ -169,7 +169,7 @@ function objectOf({ bytes, storeGeneration, revision }: Row): KubeObject | undef
   return object;
 }
 
-function committed(
+function toCommitted(
   { kind, storeGeneration, revision, key, entry }: ChangeEvent,
   object: KubeObject | undefined,
 ): Committed {

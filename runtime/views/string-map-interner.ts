@@ -45,10 +45,10 @@ export class RecentStringMapInterner {
   }
 }
 
-function areEqual(one: StringMap, other: StringMap): boolean {
+function areEqual(first: StringMap, other: StringMap): boolean {
   let count = 0;
-  for (const name in one) {
-    if (one[name] === undefined || one[name] !== other[name]) return false;
+  for (const name in first) {
+    if (first[name] === undefined || first[name] !== other[name]) return false;
     count++;
   }
   for (const _ in other) count--;

@@ -106,7 +106,9 @@ export class TypeCache implements ResourceCache {
 
   /** Switches to a new definition of the type, and recomputes the selectable fields. */
   redefine(definition: KindDefinition): void {
-    const hasFields = [this.definition, definition].some((one) => Object.keys(one.selectableFields).length > 0);
+    const hasFields = [this.definition, definition].some(
+      (candidate) => Object.keys(candidate.selectableFields).length > 0,
+    );
     this.definition = definition;
     this.#factory = new EntryFactory(definition, this.#arena, this.dependencies.parsed);
     if (hasFields) for (const entry of this.#entries.values()) entry.fields = this.#factory.fieldsOf(entry.object);
@@ -118,7 +120,7 @@ export class TypeCache implements ResourceCache {
    */
   async load(knownStoreGeneration = 0): Promise<void> {
     // A later store generation may start at a lower revision than this cache has.
-    const least =
+    const min =
       knownStoreGeneration > this.storeGeneration ? { storeGeneration: knownStoreGeneration, revision: 0 } : this;
     const loaded = await loadType(
       this.type,
@@ -126,7 +128,7 @@ export class TypeCache implements ResourceCache {
       this.#factory,
       this.#lazyObjects,
       this.#entries,
-      least,
+      min,
     );
     const changes = this.#listeners.size > 0 ? this.#differences(loaded) : [];
     this.#order.touchAll();

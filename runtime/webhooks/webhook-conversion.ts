@@ -97,8 +97,8 @@ function validateConverted(original: KubeObject, object: KubeObject, apiVersion:
   }
   const { labels, annotations } = metadata;
   for (const [field, texts] of Object.entries({ labels, annotations })) {
-    const wrong = Object.entries(texts ?? {}).find(([, value]) => typeof value !== 'string');
-    if (wrong) throw refuse(`metadata.${field}[${wrong[0]}] must be a string`);
+    const invalid = Object.entries(texts ?? {}).find(([, value]) => typeof value !== 'string');
+    if (invalid) throw refuse(`metadata.${field}[${invalid[0]}] must be a string`);
   }
   return { ...object, metadata: { ...original.metadata, labels, annotations } as ObjectMeta };
 }

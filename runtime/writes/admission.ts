@@ -109,14 +109,14 @@ function mutateFrom(first: number, plugins: readonly AdmissionPlugin[], before: 
     const soFar = progress;
     const answer = plugin.change!(soFar.request, soFar.round);
     if (answer instanceof Promise)
-      return answer.then((object) => mutateFrom(i + 1, plugins, after(soFar, plugin, object)));
-    progress = after(soFar, plugin, answer);
+      return answer.then((object) => mutateFrom(i + 1, plugins, advance(soFar, plugin, object)));
+    progress = advance(soFar, plugin, answer);
   }
   const { request, round, isAgain } = progress;
   return isAgain && round === 1 ? mutateFrom(0, plugins, { request, round: 2, isAgain: false }) : request.object;
 }
 
-function after(progress: Progress, { isForeign = false }: AdmissionPlugin, object: Answer): Progress {
+function advance(progress: Progress, { isForeign = false }: AdmissionPlugin, object: Answer): Progress {
   const { request, round, isAgain } = progress;
   if (object === undefined || object === request.object) return progress;
   return { request: { ...request, object }, round, isAgain: isAgain || isForeign };

@@ -35,7 +35,7 @@ export class CreationGuards {
     if (!definition.namespaced || !namespace) return undefined;
     const uidOf = (entry: CacheEntry | undefined) => {
       if (!entry) throw new NotFoundError({ group: '', resource: 'namespaces', name: namespace });
-      if (entry.object.metadata.deletionTimestamp) throw terminating(definition, draft, namespace);
+      if (entry.object.metadata.deletionTimestamp) throw terminatingError(definition, draft, namespace);
       return entry.uid;
     };
     return andThen(this.#known.find('namespaces', namespace), (entry) => {
@@ -68,7 +68,7 @@ export class CreationGuards {
   }
 }
 
-function terminating(definition: KindDefinition, draft: KubeObject, namespace: string): ForbiddenError {
+function terminatingError(definition: KindDefinition, draft: KubeObject, namespace: string): ForbiddenError {
   const about = { group: definition.group, resource: definition.plural, name: nameForDenial(draft) };
   return new ForbiddenError(
     about,

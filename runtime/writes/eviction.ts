@@ -34,7 +34,7 @@ export async function evictPod(
     try {
       return await withHolds(async (taken) => {
         for (const hold of holds) await taken.take(hold);
-        return taken.send(() => send(restsOnVersion() ? asSeen(message, pod) : message));
+        return taken.send(() => send(restsOnVersion() ? withSeenVersion(message, pod) : message));
       });
     } catch (error) {
       // Retry, because the pod may have started running and would then count against its budget.
@@ -44,7 +44,7 @@ export async function evictPod(
   }
 }
 
-function asSeen(message: Evict, { resourceVersion }: ObjectVersion): Evict {
+function withSeenVersion(message: Evict, { resourceVersion }: ObjectVersion): Evict {
   const { preconditions } = message;
   return {
     ...message,

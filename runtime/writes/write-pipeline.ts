@@ -131,11 +131,11 @@ export class WritePipeline {
   ): Promise<Written> {
     if (hasOnlyMutatingPlugins(matchingPlugins)) return this.#send(write, change, current);
     const { check, reserve } = matchingPlugins;
-    const whole = wholly(change);
+    const whole = withFullReply(change);
     return withHolds(async (holds) => {
       const oldObject = current && objectForPlugins(write, matchingPlugins, current, current);
       const outcomeOf = async (next: Change): Promise<AdmissionRequest> => {
-        const outcome = await previewChange(this.parts.rules, givenAway(next), { ...write, current });
+        const outcome = await previewChange(this.parts.rules, withCopiedObject(next), { ...write, current });
         return { ...write, object: objectForPlugins(write, matchingPlugins, outcome, current), oldObject };
       };
       let request = await outcomeOf(whole);
@@ -167,7 +167,11 @@ export class WritePipeline {
 
   async #send(write: WriteAttributes, sent: Change | Removal, current: ObjectVersion | undefined): Promise<Written> {
     const { definition, key } = write;
-    const written = await this.parts.send(definition.type, key, current ? ofVersion(sent, current) : sent);
+    const written = await this.parts.send(
+      definition.type,
+      key,
+      current ? withVersionPrecondition(sent, current) : sent,
+    );
     // The actor has a newer state, which needs a different allocation.
     if (written.result === 'unsettled') throw new ConflictError(aboutKey(definition, key));
     return written;
@@ -194,13 +198,16 @@ function objectForPlugins(
 }
 
 /** Copies the object of a create, because the rules modify it in place. */
-const givenAway = (change: Change): Change =>
+const withCopiedObject = (change: Change): Change =>
   change.method === 'create'
     ? { ...change, message: { ...change.message, object: cloneJson(change.message.object) } }
     : change;
 
 /** Requests the full object in the reply, which is needed to settle holds. */
-const wholly = <C extends Change>(change: C): C => ({ ...change, message: { ...change.message, isBrief: false } });
+const withFullReply = <C extends Change>(change: C): C => ({
+  ...change,
+  message: { ...change.message, isBrief: false },
+});
 
 const withAllocation = <C extends Change>(change: C, settled: Allocation): C => ({
   ...change,
@@ -211,7 +218,7 @@ const withAllocation = <C extends Change>(change: C, settled: Allocation): C => 
  * Makes the write conditional on the seen version. A client's own version is kept, so that the actor rejects a stale
  * one.
  */
-function ofVersion<W extends Change | Removal>(write: W, seen: ObjectVersion): W {
+function withVersionPrecondition<W extends Change | Removal>(write: W, seen: ObjectVersion): W {
   if (write.method === 'create') return write;
   const { preconditions } = write.message;
   const resourceVersion = preconditions.resourceVersion || seen.resourceVersion;

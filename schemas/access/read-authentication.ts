@@ -6,7 +6,9 @@ import { child, type Fields, FieldReader } from '../encoding/yaml/field-reader.j
 import { readClaimMappings, readClaimRules, readUserRules } from './read-claims.js';
 import type { TokenIssuerRules } from './token-issuer.js';
 
-const VERSIONS: readonly unknown[] = ['v1', 'v1beta1', 'v1alpha1'].map((one) => `apiserver.config.k8s.io/${one}`);
+const VERSIONS: readonly unknown[] = ['v1', 'v1beta1', 'v1alpha1'].map(
+  (version) => `apiserver.config.k8s.io/${version}`,
+);
 const ISSUERS_MAX = 64;
 
 /** The message has one line per problem. */
@@ -41,7 +43,7 @@ export function parseAuthenticationConfiguration(document: unknown, own: readonl
   const anonymous = readAnonymous(reader, fields['anonymous']);
   const listed = reader.list(fields['jwt'], 'jwt');
   if (listed.length > ISSUERS_MAX) reader.reject(tooMany('jwt', listed.length, ISSUERS_MAX));
-  const issuers = listed.slice(0, ISSUERS_MAX).flatMap((one, i) => readIssuer(reader, one, `jwt[${i}]`, own) ?? []);
+  const issuers = listed.slice(0, ISSUERS_MAX).flatMap((entry, i) => readIssuer(reader, entry, `jwt[${i}]`, own) ?? []);
   for (const name of ['url', 'discoveryUrl'] as const) {
     const urls = issuers.map((issuer) => issuer[name]);
     for (const [i, url] of urls.entries())
@@ -55,9 +57,9 @@ function readAnonymous(reader: FieldReader, value: unknown): AnonymousRules | un
   if (value === undefined || value === null) return undefined;
   const { enabled, conditions } = reader.fields(value, 'anonymous', ['enabled', 'conditions']);
   const isEnabled = reader.flag(enabled, 'anonymous.enabled');
-  const paths = reader.list(conditions, 'anonymous.conditions').map((one, i) => {
+  const paths = reader.list(conditions, 'anonymous.conditions').map((entry, i) => {
     const at = `anonymous.conditions[${i}]`;
-    return reader.text(reader.fields(one, at, ['path'])['path'], `${at}.path`);
+    return reader.text(reader.fields(entry, at, ['path'])['path'], `${at}.path`);
   });
   if (!isEnabled && paths.length > 0)
     reader.reject(invalid('anonymous.conditions', paths, 'enabled should be set to true when conditions are defined'));

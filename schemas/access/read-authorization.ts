@@ -8,7 +8,9 @@ import { child, type Fields, FieldReader } from '../encoding/yaml/field-reader.j
 import { type AccessExpression, readExpression, rejectDuplicates } from './access-expression.js';
 import { type AuthorizerRules, builtInAuthorizers, type WebhookAuthorizerRules } from './authorizer-rules.js';
 
-const VERSIONS: readonly unknown[] = ['v1', 'v1beta1', 'v1alpha1'].map((one) => `apiserver.config.k8s.io/${one}`);
+const VERSIONS: readonly unknown[] = ['v1', 'v1beta1', 'v1alpha1'].map(
+  (version) => `apiserver.config.k8s.io/${version}`,
+);
 const CONDITIONS_MAX = 64;
 const TIMEOUT_MS_MAX = 30_000;
 const WEBHOOK_FIELDS = [
@@ -52,7 +54,7 @@ export function parseAuthorizationConfiguration(document: unknown): readonly Aut
     );
   const listed = reader.list(fields['authorizers'], 'authorizers');
   if (listed.length === 0) reader.reject(required('authorizers', 'at least one authorization mode must be defined'));
-  const rules = listed.flatMap((one, i) => readAuthorizer(reader, one, `authorizers[${i}]`) ?? []);
+  const rules = listed.flatMap((entry, i) => readAuthorizer(reader, entry, `authorizers[${i}]`) ?? []);
   rejectDuplicates(
     reader,
     rules.map(({ name }) => name),
@@ -78,7 +80,7 @@ function readAuthorizer(reader: FieldReader, value: unknown, path: string): Auth
     if (fields['webhook']) return readWebhook(reader, reader.fields(fields['webhook'], at, WEBHOOK_FIELDS), at, name);
     return reader.reject(required(at, 'required when type=Webhook'));
   }
-  const type = builtInAuthorizers.find((one) => one === text);
+  const type = builtInAuthorizers.find((candidate) => candidate === text);
   if (fields['webhook']) reader.reject(invalid(at, 'non-null', 'may only be specified when type=Webhook'));
   if (type) return { type, name };
   const types = [...builtInAuthorizers, 'Webhook'].toSorted();
@@ -125,7 +127,7 @@ function readChoice<T extends string>(
   choices: readonly T[],
 ): T | undefined {
   const text = reader.text(fields[name], child(path, name));
-  const choice = choices.find((one) => one === text);
+  const choice = choices.find((candidate) => candidate === text);
   if (!choice) reader.reject(text ? notSupported(child(path, name), text, choices) : required(child(path, name)));
   return choice;
 }
@@ -146,8 +148,8 @@ function readConditions(reader: FieldReader, fields: Fields, path: string): read
   if (listed.length > CONDITIONS_MAX) reader.reject(tooMany(at, listed.length, CONDITIONS_MAX));
   if (listed.length === 0) return [];
   readChoice(reader, fields, path, 'matchConditionSubjectAccessReviewVersion', ['v1']);
-  const conditions = listed.slice(0, CONDITIONS_MAX).flatMap((one, i) => {
-    const condition = reader.fields(one, `${at}[${i}]`, ['expression']);
+  const conditions = listed.slice(0, CONDITIONS_MAX).flatMap((entry, i) => {
+    const condition = reader.fields(entry, `${at}[${i}]`, ['expression']);
     const where = `${at}[${i}].expression`;
     return readExpression(reader, reader.text(condition['expression'], where), where, VARIABLES, [BOOL]) ?? [];
   });

@@ -25,9 +25,9 @@ type ClaimRules = Pick<TokenIssuerRules, 'requiredClaims' | 'claimRules'>;
 export function readClaimRules(reader: FieldReader, value: unknown, path: string): ClaimRules {
   const requiredClaims: { claim: string; value: string }[] = [];
   const claimRules: TokenRule[] = [];
-  const rules = reader.list(value, path).map((one, i) => {
+  const rules = reader.list(value, path).map((entry, i) => {
     const at = `${path}[${i}]`;
-    const fields = reader.fields(one, at, ['claim', 'requiredValue', 'expression', 'message']);
+    const fields = reader.fields(entry, at, ['claim', 'requiredValue', 'expression', 'message']);
     const text = (name: string) => reader.text(fields[name], child(at, name));
     const rule = { claim: text('claim'), expression: text('expression') };
     if (rule.claim && rule.expression) reader.reject(invalid(at, rule.claim, NOT_BOTH));
@@ -49,9 +49,9 @@ export function readClaimRules(reader: FieldReader, value: unknown, path: string
 }
 
 export function readUserRules(reader: FieldReader, value: unknown, path: string): readonly TokenRule[] {
-  const rules = reader.list(value, path).flatMap((one, i) => {
+  const rules = reader.list(value, path).flatMap((entry, i) => {
     const at = `${path}[${i}]`;
-    const fields = reader.fields(one, at, ['expression', 'message']);
+    const fields = reader.fields(entry, at, ['expression', 'message']);
     const text = reader.text(fields['expression'], child(at, 'expression'));
     const expression = readExpression(reader, text, child(at, 'expression'), USER, [BOOL]);
     return expression ? { expression, message: reader.text(fields['message'], child(at, 'message')) } : [];
@@ -80,7 +80,7 @@ export function readClaimMappings(
     if (!fields['username']) reader.reject(required(child(path, 'username'), 'claim or expression is required'));
     return undefined;
   }
-  const others = [...rules.map(({ expression }) => expression), ...extra.map((one) => one.value)];
+  const others = [...rules.map(({ expression }) => expression), ...extra.map((entry) => entry.value)];
   checkEmail(reader, username, others, child(path, 'username.expression'));
   return { username, groups, uid, extra };
 }
@@ -105,9 +105,9 @@ function readMapping(reader: FieldReader, value: unknown, path: string, hasPrefi
 }
 
 function readExtra(reader: FieldReader, value: unknown, path: string): Mappings['extra'] {
-  const extra = reader.list(value, path).flatMap((one, i) => {
+  const extra = reader.list(value, path).flatMap((entry, i) => {
     const at = `${path}[${i}]`;
-    const fields = reader.fields(one, at, ['key', 'valueExpression']);
+    const fields = reader.fields(entry, at, ['key', 'valueExpression']);
     const key = reader.text(fields['key'], child(at, 'key'));
     for (const reason of keyProblems(key)) reader.reject(invalid(child(at, 'key'), key, reason));
     const text = reader.text(fields['valueExpression'], child(at, 'valueExpression'));
@@ -142,7 +142,7 @@ function checkEmail(
   path: string,
 ): void {
   if (!('expression' in username) || !readsClaim(username.expression, 'email')) return;
-  if ([username.expression, ...others].some((one) => readsClaim(one, 'email_verified'))) return;
+  if ([username.expression, ...others].some((expression) => readsClaim(expression, 'email_verified'))) return;
   const reason =
     'claims.email_verified must be used in claimMappings.username.expression or claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when claims.email is used in claimMappings.username.expression';
   reader.reject(invalid(path, username.expression.text, reason));

@@ -34,16 +34,16 @@ export type BalancerSetting = readonly PoolSpan[] | 'off';
 /** Parses a pool such as `192.168.1.240-192.168.1.250,192.168.2.0/28`. Returns an error message if it is invalid. */
 export function parseBalancerPool(text: string): readonly PoolSpan[] | string {
   const spans = text.split(',').map((part) => spanOf(part.trim()));
-  const wrong = text.split(',')[spans.indexOf(undefined)];
-  if (wrong !== undefined)
-    return `--load-balancer-pool: ${JSON.stringify(wrong)} is not an IPv4 address range; use a form such as 192.168.1.240-192.168.1.250 or 192.168.1.240/28`;
+  const invalid = text.split(',')[spans.indexOf(undefined)];
+  if (invalid !== undefined)
+    return `--load-balancer-pool: ${JSON.stringify(invalid)} is not an IPv4 address range; use a form such as 192.168.1.240-192.168.1.250 or 192.168.1.240/28`;
   return spans.flatMap((span) => span ?? []);
 }
 
 function spanOf(part: string): PoolSpan | undefined {
   const range = parseIpRange(part);
   if (range) return range.family === 'IPv4' ? { first: range.base, last: range.base + sizeOf(range) - 1n } : undefined;
-  const bounds = part.split('-').map((one) => parseIp(one.trim()));
+  const bounds = part.split('-').map((bound) => parseIp(bound.trim()));
   const [first, last = first] = bounds;
   const isRange = bounds.length <= 2 && bounds.every((end) => end?.family === 'IPv4');
   if (!isRange || !first || !last || last.value < first.value) return undefined;
@@ -106,10 +106,10 @@ export function chooseAnnouncer(
   served: ReadonlySet<string> | undefined,
 ): string | undefined {
   const [before = ''] = announcer.split(' ');
-  const able = nodes.filter(({ name, state }) => state === 'ready' && served?.has(name) !== false);
-  if (able.some(({ name }) => name === before)) return announcer;
+  const eligible = nodes.filter(({ name, state }) => state === 'ready' && served?.has(name) !== false);
+  if (eligible.some(({ name }) => name === before)) return announcer;
   const rank = ({ name }: PoolNode) => hash('sha1', `${key} ${name}`);
-  const [next] = able.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+  const [next] = eligible.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
   const isOver = before === '' || nodes.some(({ name, state }) => name === before && state === 'silent');
   // With no eligible node, keep recording the one that may still hold the address.
   if (!next) return isOver ? undefined : announcer;

@@ -29,9 +29,9 @@ export function parseServiceRanges(text: string): ServiceRanges | string {
   const parts = text.split(',').map((part) => part.trim());
   const ranges = parts.flatMap((part) => parseIpRange(part) ?? []);
   const [four, six] = ranges;
-  const wrong = parts.find((part) => parseIpRange(part) === undefined);
-  if (wrong !== undefined)
-    return `--service-cidr: ${JSON.stringify(wrong)} is not a CIDR such as ${DEFAULT_SERVICE_RANGE}`;
+  const invalid = parts.find((part) => parseIpRange(part) === undefined);
+  if (invalid !== undefined)
+    return `--service-cidr: ${JSON.stringify(invalid)} is not a CIDR such as ${DEFAULT_SERVICE_RANGE}`;
   const example = `use a form such as ${DEFAULT_SERVICE_RANGE},fd00:10:96::/112`;
   if (four?.family !== 'IPv4') return `--service-cidr: the first range must be IPv4; ${example}`;
   if (six?.family === 'IPv4' || ranges.length > 2)

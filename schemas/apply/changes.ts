@@ -107,12 +107,12 @@ function compareFields(before: unknown, after: unknown, schema: ValueSchema): Ch
 }
 
 function compareField(name: string, before: unknown, after: unknown, schema: ValueSchema): Diff | undefined {
-  const was = fieldIn(before, name);
-  const is = fieldIn(after, name);
-  if (was === is) return undefined;
+  const previous = fieldIn(before, name);
+  const current = fieldIn(after, name);
+  if (previous === current) return undefined;
   const field = schema.fieldOf(name) ?? ATOMIC;
-  if (!field.isAlwaysPresent) return compare(was, is, field);
-  return compare(was ?? zeroValue(before, is), is ?? zeroValue(after, was), field);
+  if (!field.isAlwaysPresent) return compare(previous, current, field);
+  return compare(previous ?? zeroValue(before, current), current ?? zeroValue(after, previous), field);
 }
 
 /** The Go zero value of a field that is always serialized. */
@@ -128,37 +128,38 @@ function compareItems(before: unknown, after: unknown, schema: ValueSchema): Chi
   const parts = new ChildChanges();
   if (deepEqual(before, after)) return parts;
   const { items = ATOMIC } = schema;
-  const were = itemsOf(before, schema);
-  const are = itemsOf(after, schema);
-  for (const [element, item] of are) parts.add(element, compareItem(element, were, item, items, before, after, schema));
-  for (const [element, item] of were)
-    if (!are.has(element)) parts.add(element, item === undefined ? REMOVED : compare(item, undefined, items));
+  const itemsBefore = itemsOf(before, schema);
+  const itemsAfter = itemsOf(after, schema);
+  for (const [element, item] of itemsAfter)
+    parts.add(element, compareItem(element, itemsBefore, item, items, before, after, schema));
+  for (const [element, item] of itemsBefore)
+    if (!itemsAfter.has(element)) parts.add(element, item === undefined ? REMOVED : compare(item, undefined, items));
   return parts;
 }
 
 /** Items with duplicate keys are compared atomically. */
 function compareItem(
   element: string,
-  were: ReadonlyMap<string, unknown>,
+  itemsBefore: ReadonlyMap<string, unknown>,
   item: unknown,
   items: ValueSchema,
   before: unknown,
   after: unknown,
   schema: ValueSchema,
 ): Diff | undefined {
-  const was = were.get(element);
-  const wasRepeated = was === undefined && were.has(element);
-  if (item !== undefined && !wasRepeated) return compare(was, item, items);
+  const previous = itemsBefore.get(element);
+  const wasRepeated = previous === undefined && itemsBefore.has(element);
+  if (item !== undefined && !wasRepeated) return compare(previous, item, items);
   if (item === undefined && wasRepeated)
-    return deepEqual(repeated(element, before, schema), repeated(element, after, schema)) ? undefined : CHANGED;
+    return deepEqual(itemsWithKey(element, before, schema), itemsWithKey(element, after, schema)) ? undefined : CHANGED;
   const inner = wasRepeated
     ? compare(undefined, item, items)
-    : was === undefined
+    : previous === undefined
       ? undefined
-      : compare(was, undefined, items);
+      : compare(previous, undefined, items);
   return wasRepeated ? { changed: inner?.changed, removed: LEAF } : { changed: LEAF, removed: inner?.removed };
 }
 
-function repeated(element: string, list: unknown, schema: ValueSchema): unknown[] {
+function itemsWithKey(element: string, list: unknown, schema: ValueSchema): unknown[] {
   return (list as unknown[]).filter((item) => itemsOf([item], schema).has(element));
 }

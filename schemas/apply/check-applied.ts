@@ -55,13 +55,13 @@ function problemsIn(value: unknown, schema: ValueSchema, path: string): string[]
 /** The fields inside an atomic value have no owners of their own, but they must still match the schema. */
 function problemsInWhole(value: unknown, schema: ValueSchema, path: string): string[] {
   const { json, items } = schema;
-  const isRight =
+  const isValid =
     value === null ||
     json === undefined ||
     (json === 'list' ? Array.isArray(value) : json === 'map' ? isFields(value) : typeOf(value) === json);
-  if (isRight && value !== null && json === 'map') return problemsInFields(value, schema, path);
-  if (isRight && items && Array.isArray(value)) return problemsInEach(value, items, path);
-  if (isRight) return [];
+  if (isValid && value !== null && json === 'map') return problemsInFields(value, schema, path);
+  if (isValid && items && Array.isArray(value)) return problemsInEach(value, items, path);
+  if (isValid) return [];
   const got = json === 'string' ? goLiteral(value) : json === 'number' ? goType(value) : goValue(value);
   return [`${path}: expected ${json === 'number' ? 'numeric (int or float)' : json}, got ${got}`];
 }

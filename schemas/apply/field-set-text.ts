@@ -42,10 +42,10 @@ function textOf({ isOwn, fields, ownText }: FieldSet): string {
 function inOrder(fields: FieldSet['fields']): readonly string[] {
   const elements = [...fields.keys()];
   if (elements.length === 1) return elements;
-  return elements.every(isOrderedAsText) ? elements.sort(asTexts) : elements.sort(compareElements);
+  return elements.every(isOrderedAsText) ? elements.sort(compareTexts) : elements.sort(compareElements);
 }
 
-const asTexts = (a: string, b: string): number => (a < b ? -1 : 1);
+const compareTexts = (a: string, b: string): number => (a < b ? -1 : 1);
 
 /** Caches each path element as a JSON key with its colon. Objects of a type mostly share a few elements. */
 const quotedTexts = new Map<string, string>();

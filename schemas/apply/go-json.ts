@@ -14,14 +14,14 @@ export function goJson(value: unknown): string {
 }
 
 /** Equal objects yield the same string, whatever the order of their fields. */
-export const sortedJson = (value: unknown): string => JSON.stringify(sorted(value));
+export const sortedJson = (value: unknown): string => JSON.stringify(sortKeys(value));
 
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
+function sortKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(sortKeys);
   if (!isJsonObject(value)) return value;
   return Object.fromEntries(
     Object.keys(value)
       .sort()
-      .map((key) => [key, sorted(value[key])]),
+      .map((key) => [key, sortKeys(value[key])]),
   );
 }

@@ -31,10 +31,10 @@ export function fieldsOfLastApplied(live: KubeObject, apiVersion: string, schema
 /** Parses the annotation. Returns undefined if it is missing or malformed. */
 export function lastApplied(live: Annotated): Record<string, unknown> | undefined {
   const text = live.metadata.annotations?.[LAST_APPLIED];
-  return text ? parsed(text) : undefined;
+  return text ? tryParseJson(text) : undefined;
 }
 
-function parsed(text: string): Record<string, unknown> | undefined {
+function tryParseJson(text: string): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(text);
     return isFields(value) ? value : undefined;

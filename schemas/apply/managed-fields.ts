@@ -62,8 +62,8 @@ const isSameOwner = (a: Owner, b: Owner): boolean =>
 function textOfEntry({ manager, operation, apiVersion, time, subresource }: Owner, fields: string): string {
   const when = time === undefined ? '' : `"time":${JSON.stringify(time)},`;
   const where = subresource === '' ? '' : `,"subresource":${JSON.stringify(subresource)}`;
-  const who = `{"manager":${JSON.stringify(manager)},"operation":"${operation}","apiVersion":${JSON.stringify(apiVersion)},`;
-  return `${who}${when}"fieldsType":"FieldsV1","fieldsV1":${fields}${where}}`;
+  const subjectText = `{"manager":${JSON.stringify(manager)},"operation":"${operation}","apiVersion":${JSON.stringify(apiVersion)},`;
+  return `${subjectText}${when}"fieldsType":"FieldsV1","fieldsV1":${fields}${where}}`;
 }
 
 /** Kubernetes' order: appliers first, then oldest first. */

@@ -48,5 +48,5 @@ function moved(
   });
 }
 
-const has = (fields: FieldSet, one: FieldSet): boolean => !isEmpty(intersection(fields, one));
+const has = (fields: FieldSet, subset: FieldSet): boolean => !isEmpty(intersection(fields, subset));
 const setOf = (path: string): FieldSet => setOfPath(...path.replace(/^\./, '').split('.').map(fieldElement));

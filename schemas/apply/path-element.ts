@@ -61,13 +61,13 @@ function keyElement(item: Readonly<Record<string, unknown>>, { name, default: by
   return element;
 }
 
-const sorted = new WeakMap<ValueSchema, readonly Key[]>();
+const sortedKeysCache = new WeakMap<ValueSchema, readonly Key[]>();
 
 function sortedKeys(list: ValueSchema): readonly Key[] {
-  let keys = sorted.get(list);
+  let keys = sortedKeysCache.get(list);
   if (!keys) {
     keys = [...(list.keys ?? [])].sort((a, b) => (a.name < b.name ? -1 : 1));
-    sorted.set(list, keys);
+    sortedKeysCache.set(list, keys);
   }
   return keys;
 }

@@ -22,11 +22,11 @@ const STEPS_MAX = 4_096;
 export function sharedSet(schema: ValueSchema, names: readonly string[]): FieldSet {
   let step = steps.get(schema);
   if (!step) steps.set(schema, (step = { next: new Map() }));
-  for (const name of names) step = step.next.get(name) ?? added(step, name);
+  for (const name of names) step = step.next.get(name) ?? addStep(step, name);
   return (step.set ??= withOwnText({ isOwn: true, fields: new Map(names.map((name) => [fieldElement(name), LEAF])) }));
 }
 
-function added(before: Step, name: string): Step {
+function addStep(before: Step, name: string): Step {
   const step: Step = { next: new Map() };
   before.next.set(name, step);
   if (++count > STEPS_MAX) {

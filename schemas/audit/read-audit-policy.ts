@@ -69,7 +69,7 @@ function readRule(
     users: texts('users'),
     userGroups: texts('userGroups'),
     verbs: texts('verbs'),
-    resources: reader.list(fields['resources'], at).map((one, i) => readResources(reader, one, `${at}[${i}]`)),
+    resources: reader.list(fields['resources'], at).map((entry, i) => readResources(reader, entry, `${at}[${i}]`)),
     namespaces: texts('namespaces'),
     nonResourceURLs: texts('nonResourceURLs'),
     omitStages: [...new Set([...policyDefaults.omitStages, ...stages])],
@@ -85,14 +85,14 @@ function readRule(
 
 function readLevel(reader: FieldReader, value: unknown, path: string): AuditLevel {
   const text = reader.text(value, path);
-  const level = auditLevels.find((one) => one === text);
+  const level = auditLevels.find((candidate) => candidate === text);
   if (!level) reader.reject(text === '' ? required(path) : notSupported(path, text, auditLevels));
   return level ?? 'None';
 }
 
 function readStages(reader: FieldReader, value: unknown, path: string): readonly AuditStage[] {
   return reader.texts(value, path).flatMap((text, i) => {
-    const stage = auditStages.find((one) => one === text);
+    const stage = auditStages.find((candidate) => candidate === text);
     if (!stage) reader.reject(invalid(`${path}[${i}]`, text, `allowed stages are ${auditStages.join(',')}`));
     return stage ?? [];
   });

@@ -74,13 +74,13 @@ function buildProgram(root: Expression, variables: ReadonlyMap<string, Declared>
       try {
         return { value: run(frame), cost: Math.floor(frame.cost) };
       } catch (failure) {
-        return failed(failure, frame);
+        return failedEvaluation(failure, frame);
       }
     },
   };
 }
 
-function failed(failure: unknown, { cost }: Frame): Evaluation {
+function failedEvaluation(failure: unknown, { cost }: Frame): Evaluation {
   if (failure instanceof Failure) return { failure: failure.message, isOverBudget: false, cost: Math.floor(cost) };
   // A RangeError (a gigabyte string, a stack overflow) counts as exceeding the budget.
   if (!(failure instanceof OverBudget || failure instanceof RangeError)) throw failure;

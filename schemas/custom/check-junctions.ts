@@ -44,11 +44,11 @@ function checkAnyOf(nodes: readonly SchemaNode[], report: ValidationReport, chec
 
 function checkOneOf(nodes: readonly SchemaNode[], report: ValidationReport, check: Check): void {
   const branches = nodes.map((node) => branchOf(node, report, check));
-  const good = branches.filter((branch) => branch.isValid);
-  if (good.length === 1) return report.merge(good[0]!);
-  const found = good.length === 0 ? 'Found none valid' : `Found ${good.length} valid alternatives`;
+  const valid = branches.filter((branch) => branch.isValid);
+  if (valid.length === 1) return report.merge(valid[0]!);
+  const found = valid.length === 0 ? 'Found none valid' : `Found ${valid.length} valid alternatives`;
   report.general((name) => `${quoted(name)} must validate one and only one schema (oneOf). ${found}`);
-  if (good.length === 0) report.merge(bestOf(branches));
+  if (valid.length === 0) report.merge(bestOf(branches));
 }
 
 function checkAllOf(nodes: readonly SchemaNode[], report: ValidationReport, check: Check): void {

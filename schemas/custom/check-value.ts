@@ -47,7 +47,8 @@ function checkValue(value: unknown, node: SchemaNode, report: ValidationReport, 
   }
   const kind = kindOf(value);
   checkType(kind, node, report);
-  if (node.junctions) checkJunctions(node.junctions, report, (one, branch) => checkValue(value, one, branch));
+  if (node.junctions)
+    checkJunctions(node.junctions, report, (branchSchema, branch) => checkValue(value, branchSchema, branch));
   report.matches += 4; // Kubernetes counts junctions and enum as checked for every value.
   if (kind === TEXT) {
     report.matches++;

@@ -58,8 +58,8 @@ function checkOwnDefault(errors: Errors, value: unknown, schema: JsonSchema, nod
   const malformedReason = resourceProblem(found, value, node, String(path));
   if (malformedReason !== undefined) errors.push(invalid(path, value, malformedReason));
   else if (found.length === 0) found.push(...validateValue(value, node, String(path)));
-  const isGood = malformedReason === undefined && found.length === 0;
-  errors.push(...(isGood && node.has & HAS_RULES ? ruleErrors(value, schema, path) : found));
+  const isValid = malformedReason === undefined && found.length === 0;
+  errors.push(...(isValid && node.has & HAS_RULES ? ruleErrors(value, schema, path) : found));
 }
 
 /** A default must pass the CEL rules both on create and on an update that leaves it unchanged. */

@@ -53,7 +53,7 @@ class Parser {
     const inBrackets = this.#take(/\[([^\]\n]*)\]/y);
     if (inBrackets) return this.#brackets(inBrackets[1]!);
     const quoted = this.#take(/"((?:[^"\\\n]|\\.)*)"|'((?:[^'\\\n]|\\.)*)'/y);
-    if (quoted) return this.#constant(unescaped(quoted[1] ?? quoted[2]!));
+    if (quoted) return this.#constant(unescapeText(quoted[1] ?? quoted[2]!));
     const word = this.#take(/[+-]?\d[\d.]*|true|false/y)?.[0];
     if (word === undefined) throw new PathSyntaxError();
     this.#constant(word === 'true' || (word !== 'false' && Number(word)));
@@ -105,13 +105,13 @@ class Parser {
   }
 }
 
-const unescaped = (text: string): string => text.replaceAll(/\\(.)/g, '$1');
+const unescapeText = (text: string): string => text.replaceAll(/\\(.)/g, '$1');
 
 function sliceOf(text: string): PathStep {
   const match = /^(-?\d*)(?::(-?\d*))?(?::(-?\d*))?$/.exec(text);
   if (!match) throw new PathSyntaxError();
   const [, start = '', end, step = ''] = match;
-  const one = end === undefined; // The slice for index -1 extends to the end of the list.
-  const last = one ? Number(start) + 1 || undefined : end === '' ? undefined : Number(end);
+  const isSingle = end === undefined; // The slice for index -1 extends to the end of the list.
+  const last = isSingle ? Number(start) + 1 || undefined : end === '' ? undefined : Number(end);
   return { kind: 'slice', start: Number(start), end: last, step: step === '' ? 1 : Number(step) };
 }

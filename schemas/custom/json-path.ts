@@ -36,11 +36,11 @@ class Search {
           .filter((value) => isJsonObject(value) && Object.hasOwn(value, step.name))
           .map((value: any) => value[step.name]);
       case 'wildcard':
-        return values.flatMap(partsOf);
+        return values.flatMap(childrenOf);
       case 'recursive':
         return values.flatMap((value) => this.#all(value));
       case 'slice':
-        return values.flatMap((value) => sliced(value, step));
+        return values.flatMap((value) => sliceItems(value, step));
       case 'union':
         return step.paths.flatMap((path) => this.follow(values, path));
       case 'filter':
@@ -52,7 +52,7 @@ class Search {
 
   /** The value and all its descendants, excluding those without children. */
   #all(value: unknown): readonly unknown[] {
-    const parts = partsOf(value);
+    const parts = childrenOf(value);
     if (parts.length === 0) return [];
     this.#visits += parts.length;
     if (this.#visits > VISITS_MAX) throw new PathError();
@@ -66,17 +66,17 @@ class Search {
       if (operator === '') return found.length > 0;
       const wanted = this.follow([item], right);
       if (found.length > 1 || wanted.length > 1) throw new PathError();
-      return found.length + wanted.length === 2 && compares(found[0], operator, wanted[0]);
+      return found.length + wanted.length === 2 && compareValues(found[0], operator, wanted[0]);
     });
   }
 }
 
-function partsOf(value: unknown): readonly unknown[] {
+function childrenOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   return isJsonObject(value) ? Object.values(value) : [];
 }
 
-function sliced(value: unknown, { start, end, step }: PathStep & { kind: 'slice' }): readonly unknown[] {
+function sliceItems(value: unknown, { start, end, step }: PathStep & { kind: 'slice' }): readonly unknown[] {
   if (value === null || value === undefined) return [];
   if (!Array.isArray(value)) throw new PathError();
   const from = start < 0 ? start + value.length : start;
@@ -87,7 +87,7 @@ function sliced(value: unknown, { start, end, step }: PathStep & { kind: 'slice'
 }
 
 /** Only values of one type can be compared. */
-function compares(left: unknown, operator: string, right: unknown): boolean {
+function compareValues(left: unknown, operator: string, right: unknown): boolean {
   const type = typeof left;
   if (type !== typeof right || !['string', 'number', 'boolean'].includes(type)) throw new PathError();
   const [a, b] = [left as string, right as string];

@@ -32,11 +32,11 @@ function checkSchema(errors: Errors, schema: RawSchema, context: SchemaContext, 
   }
   checkAdditional(errors, schema, context);
   checkProperties(errors, schema, context, isRoot);
-  const inner = (one: JsonSchema, at: Path) => checkSchema(errors, one, { ...context, path: at });
+  const inner = (subschema: JsonSchema, at: Path) => checkSchema(errors, subschema, { ...context, path: at });
   const { not, allOf = [], oneOf = [], anyOf = [], items } = schema;
   if (not) inner(not, path.child('not'));
   for (const [keyword, all] of Object.entries({ allOf, oneOf, anyOf })) {
-    all.forEach((one, at) => inner(one, path.child(keyword).index(at)));
+    all.forEach((subschema, at) => inner(subschema, path.child(keyword).index(at)));
   }
   if (items && !Array.isArray(items)) inner(items, path.child('items'));
   if (schema['x-kubernetes-preserve-unknown-fields'] === false) {

@@ -18,8 +18,8 @@ export function checkNumber(value: number, type: NumberType, keywords: NumberKey
   const { multipleOf, minimum, exclusiveMinimum, maximum, exclusiveMaximum } = keywords;
   const limitOf = (what: string, given: number) => {
     const limit = Number(given); // A large limit is an ExactNumber object.
-    const isRight = checkRange(what, limit, type, report);
-    return isRight && Number.isInteger(value) ? Math.trunc(limit) : limit;
+    const isValid = checkRange(what, limit, type, report);
+    return isValid && Number.isInteger(value) ? Math.trunc(limit) : limit;
   };
   if (multipleOf !== undefined) checkFactor(value, limitOf('MultipleOf', multipleOf), report);
   if (minimum !== undefined) {

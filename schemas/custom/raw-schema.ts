@@ -18,8 +18,8 @@ export const SCHEMA_DEPTH_MAX = 300;
 /** Returns all direct subschemas. */
 export function innerSchemas(schema: RawSchema): readonly RawSchema[] {
   const { items, additionalProperties: additional, not, properties = {}, allOf = [], anyOf = [], oneOf = [] } = schema;
-  const one = [items, additional, not].filter((inner) => typeof inner === 'object' && !Array.isArray(inner));
-  return [...(one as RawSchema[]), ...Object.values(properties), ...allOf, ...anyOf, ...oneOf];
+  const singles = [items, additional, not].filter((inner) => typeof inner === 'object' && !Array.isArray(inner));
+  return [...(singles as RawSchema[]), ...Object.values(properties), ...allOf, ...anyOf, ...oneOf];
 }
 
 /** Breadth-first, so that it is safe for a schema of any depth. */

@@ -3,18 +3,18 @@
  */
 import type { ValueSchema } from '../meta/value-schema.js';
 
-const whole = (json: ValueSchema['json']): ValueSchema => ({ ownership: 'atomic', json, fieldOf: () => undefined });
+const atomic = (json: ValueSchema['json']): ValueSchema => ({ ownership: 'atomic', json, fieldOf: () => undefined });
 
-const TEXT = whole('string');
-const NUMBER = whole('number');
+const TEXT = atomic('string');
+const NUMBER = atomic('number');
 const TEXTS: ValueSchema = { ownership: 'granular', isMap: true, fieldOf: () => TEXT };
 
-const named = (fields: Readonly<Record<string, ValueSchema>>): ValueSchema => {
+const withFields = (fields: Readonly<Record<string, ValueSchema>>): ValueSchema => {
   const byName = new Map(Object.entries(fields));
   return { ownership: 'granular', fieldOf: (name) => byName.get(name) };
 };
 
-const METADATA = named({
+const METADATA = withFields({
   name: TEXT,
   generateName: TEXT,
   namespace: TEXT,
@@ -27,9 +27,9 @@ const METADATA = named({
   deletionGracePeriodSeconds: NUMBER,
   labels: TEXTS,
   annotations: TEXTS,
-  ownerReferences: { ownership: 'map', keys: [{ name: 'uid' }], items: whole('map'), fieldOf: () => undefined },
+  ownerReferences: { ownership: 'map', keys: [{ name: 'uid' }], items: atomic('map'), fieldOf: () => undefined },
   finalizers: { ownership: 'set', items: TEXT, fieldOf: () => undefined },
-  managedFields: whole('list'),
+  managedFields: atomic('list'),
 });
 
 /** Returns undefined for all other fields, which the CRD's schema describes. */

@@ -15,7 +15,7 @@ export function checkCompleteness(
   const { not, allOf = [], anyOf = [], oneOf = [] } = rules;
   if (not) checkFields(errors, not, structure, path, rulesPath.child('not'));
   for (const [keyword, all] of Object.entries({ allOf, anyOf, oneOf })) {
-    all.forEach((one, at) => checkFields(errors, one, structure, path, rulesPath.child(keyword).index(at)));
+    all.forEach((subschema, at) => checkFields(errors, subschema, structure, path, rulesPath.child(keyword).index(at)));
   }
 }
 

@@ -70,7 +70,7 @@ export class ValidationReport {
 
   notSupported(value: unknown, values: readonly unknown[]): void {
     this.#add(({ name, field }) => {
-      const supported = values.map((one) => (typeof one === 'string' ? one : JSON.stringify(one)));
+      const supported = values.map((allowed) => (typeof allowed === 'string' ? allowed : JSON.stringify(allowed)));
       return [`${name}=${supported.join()}`, notSupported(field, value, supported)];
     });
   }

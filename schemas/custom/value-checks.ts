@@ -75,7 +75,7 @@ export class ValueChecks {
   /** Null never matches, even if the enum lists it. */
   enum(value: unknown, report: ValidationReport): void {
     const { enum: values } = this.keywords;
-    if (!values?.length || (value !== null && values.some((one) => deepEqual(one, value)))) return;
+    if (!values?.length || (value !== null && values.some((allowed) => deepEqual(allowed, value)))) return;
     report.notSupported(value, values);
   }
 }

@@ -9,7 +9,7 @@ const OPEN_BRACE = 0x7b;
 /** For a body whose kind cannot be determined. */
 export function unrecognized(bytes: Uint8Array, { schema }: BodyType, reason: string): BadRequestError {
   return new BadRequestError(
-    `the object provided is unrecognized (must be of type ${goNameOf(schema)}): ${reason} (${beginningOf(bytes)})`,
+    `the object provided is unrecognized (must be of type ${goNameOf(schema)}): ${reason} (${describeFirstBytes(bytes)})`,
   );
 }
 
@@ -24,7 +24,7 @@ export function cannotBeHandled(object: JsonObject, { schema, version }: BodyTyp
 const goNameOf = (schema: string): string => schema.slice(schema.lastIndexOf('.') + 1);
 
 /** Shows the first bytes as text if they look like JSON, otherwise in hexadecimal. */
-function beginningOf(bytes: Uint8Array): string {
+function describeFirstBytes(bytes: Uint8Array): string {
   if (bytes.length === 0) return '<empty>';
   const head = Buffer.from(bytes.subarray(0, SHOWN_BYTES)).toString(bytes[0] === OPEN_BRACE ? 'utf8' : 'hex');
   return bytes.length > SHOWN_BYTES ? `${head} ...` : head;

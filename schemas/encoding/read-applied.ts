@@ -13,7 +13,7 @@ const DEPTH_MAX = 200;
 
 /** Throws BadRequestError. Validating the object against its kind is left to `checkApplied`. */
 export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
-  const { value, duplicates } = parsed(bytes);
+  const { value, duplicates } = parseBytes(bytes);
   if (value !== null && (typeof value !== 'object' || Array.isArray(value)))
     throw new BadRequestError(
       'error decoding YAML: error unmarshaling JSON: json: cannot unmarshal into Go value of type map[string]interface {}',
@@ -31,7 +31,7 @@ export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
 const repeatedKey = (text: string): string =>
   text.startsWith('line ') ? `  ${text}` : `  line 1: key ${JSON.stringify(text.split('.').at(-1))} already set in map`;
 
-function parsed(bytes: Uint8Array): ParsedText {
+function parseBytes(bytes: Uint8Array): ParsedText {
   try {
     return bytes[0] === OPEN_BRACE ? parseJson(bytes) : parseYaml(bytes);
   } catch (error) {

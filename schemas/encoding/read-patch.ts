@@ -34,7 +34,7 @@ export const patchMediaTypesOf = (kind: BodyType): readonly string[] => [
 
 /** Throws BadRequestError for a malformed patch, and RequestEntityTooLargeError for too many operations. */
 export function readPatch(bytes: Uint8Array, patchType: PatchType): unknown {
-  const patch = parsed(bufferOf(bytes).toString());
+  const patch = parseJson(bufferOf(bytes).toString());
   if (patchType === 'json') {
     if (!Array.isArray(patch)) throw undecodable('json: cannot unmarshal object into Go value of type jsonpatch.Patch');
     checkOperationCount(patch);
@@ -43,7 +43,7 @@ export function readPatch(bytes: Uint8Array, patchType: PatchType): unknown {
   return patch;
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   const mayBeTooDeep = text.split(/[[{]/, BRACKETS_MAX).length === BRACKETS_MAX;
   try {
     if (!mayBeTooDeep) return parseExactly(text);

@@ -144,10 +144,10 @@ export const localControlPlaneNode = ({ machine, controlMachines }: Fleet): Cont
   controlMachines.find(({ name }) => name === machine);
 
 /** Compares more than the name, because `troupe machines replace` allows a name to be reused. */
-export const isSameMachine = (one: ControlPlaneNode, other: Partial<ControlPlaneNode>): boolean =>
-  one.name === other.name &&
-  one.address === other.address &&
-  (one.since === undefined || other.since === undefined || one.since === other.since);
+export const isSameMachine = (node: ControlPlaneNode, other: Partial<ControlPlaneNode>): boolean =>
+  node.name === other.name &&
+  node.address === other.address &&
+  (node.since === undefined || other.since === undefined || node.since === other.since);
 
 function parseJson(text: string): Fleet {
   try {

@@ -27,7 +27,7 @@ const uuid = (version: string, variant: string): FormatRule => {
 };
 
 const HEX = '[0-9a-f]';
-const like = (form: RegExp): FormatRule => form.test.bind(form);
+const matching = (form: RegExp): FormatRule => form.test.bind(form);
 const MAC = new RegExp(
   `^(?:${HEX}{2}([:-])(?:${HEX}{2}\\1){4}(?:(?:${HEX}{2}\\1){2}|(?:${HEX}{2}\\1){14})?${HEX}{2}|(?:${HEX}{4}\\.){2}(?:${HEX}{4}\\.|(?:${HEX}{4}\\.){7})?${HEX}{4}|${HEX}{12}|${HEX}{16}|${HEX}{40})$`,
   'i',
@@ -36,14 +36,14 @@ const BYTE = `[${REGEXP_SPACE}]*(0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[${REGEX
 
 /** Keyed by the format's name without dashes. */
 const RULES: Readonly<Record<string, FormatRule>> = {
-  bsonobjectid: like(/^[0-9a-f]{24}$/i),
+  bsonobjectid: matching(/^[0-9a-f]{24}$/i),
   uri: (text) => requestUriError(text) === undefined,
   email: isMailAddress,
   hostname: isHostname,
   ipv4: (text) => text.includes('.') && parseIp(text) !== undefined,
   ipv6: (text) => text.includes(':') && isIp(text),
   cidr: (text) => parseIpRange(text) !== undefined,
-  mac: like(MAC),
+  mac: matching(MAC),
   uuid: uuid('[0-9a-f]', '[0-9a-f]'),
   uuid3: uuid('3', '[0-9a-f]'),
   uuid4: uuid('4', '[89ab]'),
@@ -53,8 +53,8 @@ const RULES: Readonly<Record<string, FormatRule>> = {
   isbn13: isIsbn13,
   creditcard: isCreditCard,
   ssn: (text) => text.length === 11 && /^\d{3}[- ]?\d{2}[- ]?\d{4}$/.test(text),
-  hexcolor: like(/^#?([0-9a-f]{3}|[0-9a-f]{6})$/i),
-  rgbcolor: like(new RegExp(`^rgb\\(${BYTE},${BYTE},${BYTE}\\)$`)),
+  hexcolor: matching(/^#?([0-9a-f]{3}|[0-9a-f]{6})$/i),
+  rgbcolor: matching(new RegExp(`^rgb\\(${BYTE},${BYTE},${BYTE}\\)$`)),
   byte: (text) => text !== '' && text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text),
   password: () => true,
   date: isDate,

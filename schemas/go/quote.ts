@@ -5,7 +5,7 @@ const ESCAPED = /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
 
 const SHORT_ESCAPES = { characters: '"\\\x07\b\f\n\r\t\v', letters: '"\\abfnrtv' };
 
-function escaped(character: string): string {
+function escapeCharacter(character: string): string {
   const letter = SHORT_ESCAPES.letters[SHORT_ESCAPES.characters.indexOf(character)];
   if (letter) return `\\${letter}`;
   const code = character.codePointAt(0)!;
@@ -15,5 +15,5 @@ function escaped(character: string): string {
 
 /** Quotes like Go's %q, which escapes invisible characters. */
 export function quoted(text: string): string {
-  return `"${text.replace(ESCAPED, escaped)}"`;
+  return `"${text.replace(ESCAPED, escapeCharacter)}"`;
 }

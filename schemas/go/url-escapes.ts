@@ -33,10 +33,10 @@ const BAD_IN_ZONE = /%(?!2[0-24-9a-e]|3[\da-e]|4[1-9a-f]|5[\dabdf]|6[1-9a-f]|7[\
 
 /** Go's error for the first bad escape or character; undefined if there is none. */
 export function escapeError(text: string, part?: 'host' | 'zone'): string | undefined {
-  const bad = (part === 'host' ? BAD_IN_HOST : part === 'zone' ? BAD_IN_ZONE : BAD_ESCAPE).exec(text);
-  if (!bad) return undefined;
-  if (bad[0] !== '%') return `invalid character ${quoted(bad[0])} in host name`;
-  return `invalid URL escape ${quoted(text.slice(bad.index, bad.index + 3))}`;
+  const invalid = (part === 'host' ? BAD_IN_HOST : part === 'zone' ? BAD_IN_ZONE : BAD_ESCAPE).exec(text);
+  if (!invalid) return undefined;
+  if (invalid[0] !== '%') return `invalid character ${quoted(invalid[0])} in host name`;
+  return `invalid URL escape ${quoted(text.slice(invalid.index, invalid.index + 3))}`;
 }
 
 const QUERY_PAIRS_MAX = 10_000;

@@ -29,7 +29,7 @@ let counter: Counter | undefined;
 /** If the module cannot reserve its address space, returns a counter without memory, which selects the slow path. */
 function startCounter(): Counter {
   try {
-    const { exports } = new WebAssembly.Instance(new WebAssembly.Module(assembled()));
+    const { exports } = new WebAssembly.Instance(new WebAssembly.Module(assembleModule()));
     return { memory: new Uint8Array(exports.memory.buffer), count: exports.count };
   } catch {
     return { memory: new Uint8Array(0), count: () => Number.NaN };
@@ -52,13 +52,13 @@ function countSlowly(bytes: Uint8Array): number {
 }
 
 /** Assembles the module, which exports its input `memory` and the function `count(length)`. */
-function assembled(): Uint8Array {
+function assembleModule(): Uint8Array {
   const type = section(1, [1, 0x60, 1, i32, 1, i32]);
   const functions = section(3, [1, 0]);
-  const memory = section(5, [1, 0, ...unsigned(pages)]);
-  const exported = section(7, [2, ...named('count'), 0, 0, ...named('memory'), 2, 0]);
+  const memory = section(5, [1, 0, ...encodeUnsigned(pages)]);
+  const exported = section(7, [2, ...encodeName('count'), 0, 0, ...encodeName('memory'), 2, 0]);
   const body = [2, 6, i32, 1, v128, ...countBlocks()];
-  const code = section(10, [1, ...unsigned(body.length), ...body]);
+  const code = section(10, [1, ...encodeUnsigned(body.length), ...body]);
   return new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...type, ...functions, ...memory, ...exported, ...code]);
 }
 
@@ -114,9 +114,9 @@ const bitsOf = (byte: number): number[] => {
   return [0xfd, 0x0c, ...bytes, 0xfd, 0x23, 0xfd, 0x64];
 };
 
-const section = (id: number, bytes: readonly number[]): number[] => [id, ...unsigned(bytes.length), ...bytes];
-const named = (name: string): number[] => [name.length, ...Buffer.from(name)];
+const section = (id: number, bytes: readonly number[]): number[] => [id, ...encodeUnsigned(bytes.length), ...bytes];
+const encodeName = (name: string): number[] => [name.length, ...Buffer.from(name)];
 
-function unsigned(value: number): number[] {
-  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsigned(value >>> 7)];
+function encodeUnsigned(value: number): number[] {
+  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...encodeUnsigned(value >>> 7)];
 }

@@ -36,7 +36,7 @@ type Filled =
 
 export type KindDraft<T = KubeObject> = Omit<KindDefinition<T>, Filled> & Partial<Pick<KindDefinition<T>, Filled>>;
 
-const nothing = () => {};
+const noop = () => {};
 
 /**
  * Checks the rules against the kind's type `T`, and returns a definition for code that handles every kind. That code
@@ -57,7 +57,7 @@ export function defineKind<T extends object = never>(draft: KindDraft<NoInfer<T>
     createOnUpdate: false,
     requiresResourceVersionOnUpdate: false,
     selectableFields: {},
-    applyDefaults: nothing,
+    applyDefaults: noop,
     ...draft,
   };
   return definition as KindDefinition<object>;

@@ -10,7 +10,7 @@ function byAge({ metadata: a }: Pick<KubeObject, 'metadata'>, { metadata: b }: P
 export const newestDefault = <T extends Pick<KubeObject, 'metadata'>>(
   classes: readonly T[],
   marks: readonly string[],
-): T | undefined => classes.filter((one) => isMarked(one, marks)).sort(byAge)[0];
+): T | undefined => classes.filter((candidate) => isMarked(candidate, marks)).sort(byAge)[0];
 
 export const isMarked = ({ metadata }: Pick<KubeObject, 'metadata'>, marks: readonly string[]): boolean =>
   marks.some((mark) => metadata.annotations?.[mark] === 'true');

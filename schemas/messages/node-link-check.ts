@@ -36,8 +36,8 @@ const object = (shape: Shape): Check => {
     const checked: Record<string, unknown> = {};
     for (const [name, check] of fields) {
       const field: unknown = Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined;
-      const kept = check(field, `${path}.${name}`);
-      if (kept !== undefined) checked[name] = kept;
+      const checkedValue = check(field, `${path}.${name}`);
+      if (checkedValue !== undefined) checked[name] = checkedValue;
     }
     return checked;
   };
@@ -47,7 +47,7 @@ const list =
   (item: Check, max: number): Check =>
   (value, path) => {
     if (!Array.isArray(value) || value.length > max) refuse(path, `must be a list of at most ${max} items`);
-    return Array.from(value, (one, i) => item(one, `${path}[${i}]`));
+    return Array.from(value, (element, i) => item(element, `${path}[${i}]`));
   };
 
 const optional =
@@ -80,9 +80,9 @@ const amount: Check = (value, path) => {
   return value;
 };
 
-/** `required` lists the key fields that every item of these lists must have. */
+/** `requiredFields` lists the key fields that every item of these lists must have. */
 const containers = ['name'];
-const required: Readonly<Record<string, readonly string[]>> = {
+const requiredFields: Readonly<Record<string, readonly string[]>> = {
   conditions: ['type', 'status'],
   addresses: ['type', 'address'],
   containerStatuses: containers,
@@ -95,9 +95,9 @@ const typed =
   (schema: string): Check =>
   (value, path) => {
     if (typeof value !== 'object' || value === null) refuse(path, 'must be an object');
-    const { object: checked, error } = structured(value, schema);
+    const { object: checked, error } = checkStructure(value, schema);
     if (error !== undefined) refuse(path, `is invalid: ${error}`);
-    for (const [field, keys] of Object.entries(required)) {
+    for (const [field, keys] of Object.entries(requiredFields)) {
       const items = (checked as Record<string, readonly Record<string, unknown>[] | undefined>)[field] ?? [];
       if (items.some((item) => keys.some((key) => !item[key])))
         refuse(`${path}.${field}`, `must have ${keys.join(' and ')}`);
@@ -106,7 +106,7 @@ const typed =
   };
 
 /** The structural check handles only JSON values, but a message can also contain bytes, dates and big integers. */
-function structured(value: unknown, schema: string): { object?: unknown; error?: string } {
+function checkStructure(value: unknown, schema: string): { object?: unknown; error?: string } {
   try {
     if (!isPlain(value)) return { error: 'it contains a non-JSON value' };
     return normalizeObject(value, schema, 'Ignore');
@@ -124,7 +124,7 @@ const textMap: Check = (value, path) => {
   if (!isMap || Object.keys(value).length > labelsMax)
     refuse(path, `must be an object with at most ${labelsMax} string values`);
   return Object.fromEntries(
-    Object.entries(value).map(([key, one]) => [key, anyText(one, `${path}.${key.slice(0, 80)}`)]),
+    Object.entries(value).map(([key, element]) => [key, anyText(element, `${path}.${key.slice(0, 80)}`)]),
   );
 };
 const podStatus = typed('io.k8s.api.core.v1.PodStatus');

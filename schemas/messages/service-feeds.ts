@@ -91,7 +91,7 @@ function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: st
   const ingress = type === 'LoadBalancer' ? (status?.loadBalancer?.ingress ?? []) : [];
   const isOwn = ({ ipMode }: { ipMode?: string }) => ipMode === 'Proxy';
   const ipsOf = (list: typeof ingress) => list.flatMap(({ ip }) => (ip ? [ip] : []));
-  const [nodeIPs, balancerIPs] = [ipsOf(ingress.filter(isOwn)), ipsOf(ingress.filter((one) => !isOwn(one)))];
+  const [nodeIPs, balancerIPs] = [ipsOf(ingress.filter(isOwn)), ipsOf(ingress.filter((entry) => !isOwn(entry)))];
   const affinity = spec.sessionAffinity === 'ClientIP' && spec.sessionAffinityConfig?.clientIP?.timeoutSeconds;
   return {
     type: type as ServiceItem['type'],

@@ -6,7 +6,7 @@ import { goFloat } from './go-float.js';
 /** A string, or a cheap object that is converted to a string only when an error is reported. */
 export type FieldPath = string | { toString(): string };
 
-function printed(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === undefined || value === null) return 'null';
   if (typeof value === 'string') return quoted(value);
   if (typeof value === 'number') return Number.isInteger(value) ? String(value) : goFloat(value);
@@ -22,7 +22,7 @@ export function required(path: FieldPath, detail = ''): FieldError {
 }
 
 export function invalid(path: FieldPath, value: unknown, detail: string): FieldError {
-  return fieldError('FieldValueInvalid', path, `Invalid value: ${printed(value)}`, detail);
+  return fieldError('FieldValueInvalid', path, `Invalid value: ${formatValue(value)}`, detail);
 }
 
 /** For an invalid combination of fields. The value is not shown. */
@@ -37,21 +37,21 @@ export function internal(path: FieldPath, detail: string): FieldError {
 
 /** The wrong JSON type, found after decoding. */
 export function typeInvalid(path: FieldPath, value: unknown, detail: string): FieldError {
-  return fieldError('FieldValueTypeInvalid', path, `Invalid value: ${printed(value)}`, detail);
+  return fieldError('FieldValueTypeInvalid', path, `Invalid value: ${formatValue(value)}`, detail);
 }
 
 /** `supported` is shown in the order given; Kubernetes sorts it at most call sites. */
 export function notSupported(path: FieldPath, value: unknown, supported: readonly string[]): FieldError {
   const detail = supported.length > 0 ? `supported values: ${supported.map(quoted).join(', ')}` : '';
-  return fieldError('FieldValueNotSupported', path, `Unsupported value: ${printed(value)}`, detail);
+  return fieldError('FieldValueNotSupported', path, `Unsupported value: ${formatValue(value)}`, detail);
 }
 
 export function notFound(path: FieldPath, value: unknown): FieldError {
-  return fieldError('FieldValueNotFound', path, `Not found: ${printed(value)}`, '');
+  return fieldError('FieldValueNotFound', path, `Not found: ${formatValue(value)}`, '');
 }
 
 export function duplicate(path: FieldPath, value: unknown): FieldError {
-  return fieldError('FieldValueDuplicate', path, `Duplicate value: ${printed(value)}`, '');
+  return fieldError('FieldValueDuplicate', path, `Duplicate value: ${formatValue(value)}`, '');
 }
 
 export function forbidden(path: FieldPath, detail: string): FieldError {

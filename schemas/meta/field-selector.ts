@@ -22,7 +22,7 @@ function termsOf(text: string): string[] {
   return terms.filter((term) => term !== '').sort();
 }
 
-function unescaped(value: string): string {
+function unescapeValue(value: string): string {
   let result = '';
   for (let i = 0; i < value.length; i++) {
     const character = value[i] as string;
@@ -50,7 +50,7 @@ export function parseFieldSelector(text: string): FieldRequirement[] {
     const match = TERM.exec(term);
     if (!match) throw new BadRequestError(`invalid selector: '${text}'; can't understand '${term}'`);
     const [, field = '', operator, value = ''] = match;
-    return { field, equal: operator !== '!=', value: unescaped(value) };
+    return { field, equal: operator !== '!=', value: unescapeValue(value) };
   });
   return requirements.filter(({ field, value }) => field !== '' || value !== '');
 }

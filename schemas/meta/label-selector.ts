@@ -28,12 +28,12 @@ export interface SelectorInput {
 }
 
 const NO_LABELS: Labels = Object.freeze({});
-const everything: LabelPredicate = () => true;
-const nothing: LabelPredicate = () => false;
+const matchAll: LabelPredicate = () => true;
+const matchNone: LabelPredicate = () => false;
 
 function comparison(key: string, limit: string, greater: boolean): LabelPredicate {
   const bound = parseInteger(limit);
-  if (bound === undefined) return nothing;
+  if (bound === undefined) return matchNone;
   return (labels = NO_LABELS) => {
     const actual = Object.hasOwn(labels, key) ? parseInteger(labels[key] as string) : undefined;
     return actual !== undefined && (greater ? actual > bound : actual < bound);
@@ -60,7 +60,7 @@ function predicateOf({ key, operator, values }: Requirement): LabelPredicate {
 
 /** Returns a predicate that is true if all requirements hold. */
 function compileRequirements(requirements: readonly Requirement[]): LabelPredicate {
-  if (requirements.length === 0) return everything;
+  if (requirements.length === 0) return matchAll;
   const predicates = requirements.map(predicateOf);
   const [first] = predicates;
   if (first && predicates.length === 1) return first;
@@ -233,7 +233,7 @@ const compiled = new WeakMap<SelectorInput, LabelPredicate>();
  * cached per object, so the object must not be mutated.
  */
 export function compileSelector(selector: SelectorInput | undefined | null): LabelPredicate {
-  if (!selector) return nothing;
+  if (!selector) return matchNone;
   let predicate = compiled.get(selector);
   if (!predicate) {
     predicate = compileRequirements(requirementsOf(selector));

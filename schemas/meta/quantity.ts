@@ -26,7 +26,7 @@ const LARGEST = (2n ** 63n - 1n) * NANOS;
 
 const MALFORMED = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
-const parsed = new Map<string, Quantity | string>();
+const parseCache = new Map<string, Quantity | string>();
 
 interface Suffix {
   readonly format: Format;
@@ -120,11 +120,11 @@ function looksCanonical(whole: string, fraction: string, { format, exponent }: S
 /** Like `parse`, with a cache. */
 function quantityOf(text: string | number): Quantity | string {
   const key = typeof text === 'number' ? String(text) : text;
-  const known = parsed.get(key);
+  const known = parseCache.get(key);
   if (known !== undefined) return known;
-  if (parsed.size >= PARSED_MAX) parsed.clear();
+  if (parseCache.size >= PARSED_MAX) parseCache.clear();
   const quantity = parse(key);
-  parsed.set(key, quantity);
+  parseCache.set(key, quantity);
   return quantity;
 }
 

@@ -11,11 +11,11 @@ export function shareEqualParts(next: unknown, previous: unknown): unknown {
   if (next === previous || typeof next !== 'object' || typeof previous !== 'object') return next;
   if (next === null || previous === null || Array.isArray(next) !== Array.isArray(previous)) return next;
   return Array.isArray(next)
-    ? sharedItems(next, previous as readonly unknown[])
-    : sharedFields(next as Fields, previous as Fields);
+    ? shareItems(next, previous as readonly unknown[])
+    : shareFields(next as Fields, previous as Fields);
 }
 
-function sharedItems(next: readonly unknown[], previous: readonly unknown[]): readonly unknown[] {
+function shareItems(next: readonly unknown[], previous: readonly unknown[]): readonly unknown[] {
   let made: unknown[] | undefined;
   for (let i = 0; i < next.length; i++) {
     const item = shareEqualParts(next[i], previous[i]);
@@ -25,7 +25,7 @@ function sharedItems(next: readonly unknown[], previous: readonly unknown[]): re
   return made ?? (next.length === previous.length ? previous : previous.slice(0, next.length));
 }
 
-function sharedFields(next: Fields, previous: Fields): Fields {
+function shareFields(next: Fields, previous: Fields): Fields {
   let made: Fields | undefined;
   let count = 0;
   for (const name in next) {

@@ -25,7 +25,7 @@ export function formatMicroTime(epochMs: number): string {
   return `${new Date(epochMs).toISOString().slice(0, 23)}000Z`;
 }
 
-const parsed = Array.from({ length: CACHE_SLOTS }, () => ({ text: '', epochMs: Number.NaN }));
+const parseCache = Array.from({ length: CACHE_SLOTS }, () => ({ text: '', epochMs: Number.NaN }));
 /** Offsets in an API timestamp of the minute's last digit and the two digits of the seconds. */
 const [minuteAt, tensAt, onesAt] = [15, 17, 18] as const;
 
@@ -33,9 +33,9 @@ const [minuteAt, tensAt, onesAt] = [15, 17, 18] as const;
 export function parseTime(text: string): number {
   const seconds = text.charCodeAt(minuteAt) * 60 + text.charCodeAt(tensAt) * 10 + text.charCodeAt(onesAt);
   const slot = seconds & (CACHE_SLOTS - 1);
-  const known = parsed[slot]!;
+  const known = parseCache[slot]!;
   if (known.text === text) return known.epochMs;
   const epochMs = parseRfc3339(text) ?? Number.NaN;
-  parsed[slot] = { text, epochMs };
+  parseCache[slot] = { text, epochMs };
   return epochMs;
 }

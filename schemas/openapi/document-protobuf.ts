@@ -21,7 +21,7 @@ export function documentProtobuf(document: Value): Buffer {
 const text: Encode = (value: string) => field(Buffer.from(value));
 const flag: Encode = (value: boolean) => Buffer.from([value ? 1 : 0]);
 /** Untyped values are encoded as YAML, of which JSON is a subset. */
-const any: Encode = (value) => field(tagged(2, text(JSON.stringify(value))));
+const any: Encode = (value) => field(encodeField(2, text(JSON.stringify(value))));
 
 function message(plan: Plan, extensions?: number): Encode {
   return (value) => field(members(plan, value, extensions));
@@ -33,30 +33,37 @@ function members(plan: Plan, value: Value, extensions?: number): Buffer {
     if (number !== undefined && encode)
       return [member]
         .flat()
-        .map((one: Value) => (encode === flag ? boolean(number, one) : tagged(number, encode(one))));
-    return extensions !== undefined && name.startsWith('x-') ? [tagged(extensions, named(name, any(member)))] : [];
+        .map((element: Value) => (encode === flag ? boolean(number, element) : encodeField(number, encode(element))));
+    return extensions !== undefined && name.startsWith('x-')
+      ? [encodeField(extensions, encodeNamed(name, any(member)))]
+      : [];
   });
   return Buffer.concat(parts);
 }
 
 /** A map is encoded as a list of (name, value) pairs. */
-function named(name: string, value: Buffer): Buffer {
-  return field(Buffer.concat([tagged(1, text(name)), tagged(2, value)]));
+function encodeNamed(name: string, value: Buffer): Buffer {
+  return field(Buffer.concat([encodeField(1, text(name)), encodeField(2, value)]));
 }
 
 const mapOf =
   (number: number, encode: Encode): Encode =>
   (value) =>
-    field(Buffer.concat(Object.entries(value).map(([name, member]) => tagged(number, named(name, encode(member))))));
+    field(
+      Buffer.concat(
+        Object.entries(value).map(([name, member]) => encodeField(number, encodeNamed(name, encode(member)))),
+      ),
+    );
 
 const wrapped =
   (number: number, encode: Encode): Encode =>
   (value) =>
-    field(tagged(number, encode(value)));
+    field(encodeField(number, encode(value)));
 
 const schema: Encode = (value) => message(schemaPlan, 31)(value);
 const schemas = mapOf(1, schema);
-const additional: Encode = (value) => field(typeof value === 'boolean' ? boolean(2, value) : tagged(1, schema(value)));
+const additional: Encode = (value) =>
+  field(typeof value === 'boolean' ? boolean(2, value) : encodeField(1, schema(value)));
 const schemaPlan: Plan = {
   $ref: [1, text],
   format: [2, text],
@@ -107,7 +114,7 @@ const pathItem = message(
 );
 const paths = mapOf(2, pathItem);
 
-function tagged(number: number, content: Buffer): Buffer {
+function encodeField(number: number, content: Buffer): Buffer {
   return Buffer.concat([varint((number << 3) | LENGTH_DELIMITED), content]);
 }
 

@@ -39,7 +39,7 @@ const scalars: Readonly<Partial<Record<ScalarType, ValueSchema['json']>>> = {
 };
 
 /** An atomic value: a scalar in a list or map, or a list in a map. */
-const whole = (json: ValueSchema['json'], items?: ValueSchema): ValueSchema => ({
+const atomic = (json: ValueSchema['json'], items?: ValueSchema): ValueSchema => ({
   ownership: 'atomic',
   fieldOf: () => undefined,
   json,
@@ -87,8 +87,8 @@ class FieldValues implements ValueSchema {
 
   #made(): ValueSchema {
     const { ref, shape, type = 'any' } = this.field;
-    const one = ref ? valueSchemaOf(ref) : whole(scalars[type]);
-    return shape === 'mapOfLists' ? whole('list', one) : one;
+    const single = ref ? valueSchemaOf(ref) : atomic(scalars[type]);
+    return shape === 'mapOfLists' ? atomic('list', single) : single;
   }
 
   #ownershipOf({ shape, ref, listType, mapType }: FieldShape): Ownership {

@@ -12,7 +12,7 @@ function withoutNulls(value: unknown): unknown {
   return result;
 }
 
-function merged(target: unknown, patch: unknown): unknown {
+function mergeValues(target: unknown, patch: unknown): unknown {
   if (!isJsonObject(target)) {
     const next = withoutNulls(patch);
     return deepEqual(target, next) ? target : next;
@@ -21,7 +21,7 @@ function merged(target: unknown, patch: unknown): unknown {
   const draft = new ObjectDraft(target);
   for (const key of Object.keys(patch)) {
     if (patch[key] === null) draft.delete(key);
-    else draft.set(key, merged(draft.get(key), patch[key]));
+    else draft.set(key, mergeValues(draft.get(key), patch[key]));
   }
   return draft.current;
 }
@@ -41,5 +41,5 @@ export function applyMergePatch<T extends object>(object: T, patch: unknown): T 
     const problem = `json: cannot unmarshal ${goTypeOf(patch)} into Go value of type map[string]interface {}`;
     throw new BadRequestError(`error decoding patch: ${problem}`);
   }
-  return merged(object, patch) as T;
+  return mergeValues(object, patch) as T;
 }

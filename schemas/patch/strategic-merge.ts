@@ -43,7 +43,7 @@ function isListDirective(key: string): boolean {
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
-function directed(patch: JsonObject): JsonObject {
+function applyDirective(patch: JsonObject): JsonObject {
   const { [DIRECTIVE]: directive, ...rest } = patch;
   if (directive === 'replace') return rest;
   if (directive === 'delete') return {};
@@ -52,7 +52,7 @@ function directed(patch: JsonObject): JsonObject {
 
 function mergeObject(original: JsonObject, patch: JsonObject, schema: Schema): JsonObject {
   if (Object.hasOwn(patch, DIRECTIVE)) {
-    const result = directed(patch);
+    const result = applyDirective(patch);
     return deepEqual(result, original) ? original : result;
   }
   const draft = new ObjectDraft(original);

@@ -49,10 +49,10 @@ export async function loadAuthorizationConfig(
     await watchConfigFile(file, context, (bytes, isFirst) => {
       const rules = parseAuthorizationConfiguration(readSettings(bytes));
       const types = rules.flatMap(({ type }) => (type === 'Webhook' ? [] : type));
-      const missing = requiredTypes.filter((type) => !types.some((one) => one === type));
+      const missing = requiredTypes.filter((type) => !types.some((candidate) => candidate === type));
       if (missing.length > 0) throw new Error(`missing required types: [${missing.join(' ')}]`);
       if (isFirst) requiredTypes = types.toSorted(); // Reloads must keep these, so that a typo locks nobody out.
-      const links = (builtIn: BuiltInAuthorizers) => rules.map((one) => authorizerOf(one, builtIn, context));
+      const links = (builtIn: BuiltInAuthorizers) => rules.map((rule) => authorizerOf(rule, builtIn, context));
       links({ roles: NO_OPINION, nodes: NO_OPINION }); // A trial build reports invalid entries now.
       make = (builtIn) => new AuthorizerChain(links(builtIn));
       version++;

@@ -30,7 +30,7 @@ export async function loadTokenSources(flags: AccessFlags, context: ProcessConte
     authenticationTokenWebhookConfigFile === undefined
       ? undefined
       : await createWebhookVerifier(authenticationTokenWebhookConfigFile, flags, context);
-  const all = [listed, configured?.issued, webhook].flatMap((one) => one ?? []);
+  const all = [listed, configured?.issued, webhook].flatMap((verifier) => verifier ?? []);
   return { issued: all.length > 0 ? chainVerifiers(all) : undefined, anonymous: configured?.anonymous };
 }
 

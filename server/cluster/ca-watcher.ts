@@ -34,13 +34,13 @@ export function onCaChange(
       if (stored !== followed || !areValid()) await renew();
       followed = stored;
     };
-    const turn = async () => {
+    const check = async () => {
       await compare().catch((error: Error) =>
         logger.debug({ error: error.message }, 'failed to check for a CA rotation'),
       );
       if (timer) timer = later();
     };
-    const later = (): Timer => clock.after(CA_POLL_MS, () => void turn());
+    const later = (): Timer => clock.after(CA_POLL_MS, () => void check());
     timer = later();
     cleanups.push(() => {
       timer?.cancel();

@@ -46,7 +46,8 @@ async function update(client: ResourceClient, type: string, existing: KubeObject
   const flow = reconcileFlowControlObject(existing, object);
   const ranges = withSecondRange(existing, object);
   const info = withDialableServer(existing, object as NewObject);
-  const wanted = [role, flow, ranges, info].find((one) => one !== existing) ?? withApiAddresses(existing, object);
+  const wanted =
+    [role, flow, ranges, info].find((candidate) => candidate !== existing) ?? withApiAddresses(existing, object);
   if (wanted === existing) return;
   const { uid, resourceVersion } = existing.metadata;
   if (wanted !== object) {

@@ -24,8 +24,8 @@ export async function persistIngressProxySwitch(
   store: Pick<SnapshotStore, 'getRecord' | 'putRecord'>,
   requested: IngressProxySetting | undefined,
 ): Promise<void> {
-  const edge = requested ?? ((await isInitialized(store)) ? undefined : 'on');
-  if (edge) await store.putRecord(INGRESS_PROXY_RECORD, Buffer.from(edge));
+  const ingressProxy = requested ?? ((await isInitialized(store)) ? undefined : 'on');
+  if (ingressProxy) await store.putRecord(INGRESS_PROXY_RECORD, Buffer.from(ingressProxy));
 }
 
 export const isIngressProxyOff = async (store: Pick<SnapshotStore, 'getRecord'>): Promise<boolean> =>

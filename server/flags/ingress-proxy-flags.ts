@@ -111,10 +111,10 @@ function matching(pattern: RegExp, advice: string): (text: string) => string {
   };
 }
 
-function between(least: number, most: number, unit: string): (text: string) => string {
+function between(min: number, max: number, unit: string): (text: string) => string {
   return (text) => {
     const value = Number(new RegExp(`^(\\d+)${unit}$`, 'i').exec(text)?.[1]);
-    if (value >= least && value <= most) return text;
-    throw new InvalidArgumentError(`Use a value from ${least}${unit} to ${most}${unit}.`);
+    if (value >= min && value <= max) return text;
+    throw new InvalidArgumentError(`Use a value from ${min}${unit} to ${max}${unit}.`);
   };
 }

@@ -132,7 +132,7 @@ function tryRemoveDirectory(directory: string): boolean {
 
 /** A recursive delete would descend into mounts, whose data is not the cluster's. */
 async function assertNoMounts(paths: readonly string[]): Promise<void> {
-  const inside = (await Promise.all(paths.map((one) => mountsBelow(one)))).flat();
+  const inside = (await Promise.all(paths.map((directory) => mountsBelow(directory)))).flat();
   if (inside.length > 0) throw new Error(`${inside.join(', ')} is still mounted, so nothing was deleted`);
 }
 

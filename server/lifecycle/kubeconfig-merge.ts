@@ -76,7 +76,7 @@ function add(source: Document, target: Document): string {
   const names: Readonly<Record<Section, string>> = { clusters: name, contexts: name, users: `${name}-admin` };
   source.setIn(['contexts', 0, 'context', 'cluster'], names.clusters);
   source.setIn(['contexts', 0, 'context', 'user'], names.users);
-  for (const section of ['clusters', 'contexts', 'users'] as const) put(section, names[section], source, target);
+  for (const section of ['clusters', 'contexts', 'users'] as const) mergeEntry(section, names[section], source, target);
   source.set('current-context', name);
   if (!target.get('current-context')) target.set('current-context', source.get('current-context', true));
   return name;
@@ -89,12 +89,13 @@ function freeName(source: Document, target: Document): string {
   for (let i = 1; ; i++) {
     const name = i === 1 ? wanted : `${wanted}-${i}`;
     const taken = [entry(target, 'clusters', name), entry(target, 'contexts', name)];
-    if (taken.every((one) => one === undefined) || taken[0]?.getIn(['cluster', CA_DATA_FIELD]) === ca) return name;
+    if (taken.every((candidate) => candidate === undefined) || taken[0]?.getIn(['cluster', CA_DATA_FIELD]) === ca)
+      return name;
   }
 }
 
 /** Preserves fields of an existing entry that the source lacks, such as a context's namespace. */
-function put(section: Section, name: string, source: Document, target: Document): void {
+function mergeEntry(section: Section, name: string, source: Document, target: Document): void {
   const part = sections[section];
   const given = source.getIn([section, 0]);
   const existing = entry(target, section, name);

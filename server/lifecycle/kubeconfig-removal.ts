@@ -55,6 +55,6 @@ function entries(config: Document, section: string): YAMLMap[] {
 function take(config: Document, section: string, matches: (entry: YAMLMap) => boolean): YAMLMap[] {
   const list = config.get(section);
   const taken = entries(config, section).filter(matches);
-  if (isSeq(list)) list.items = list.items.filter((item) => !taken.some((one) => one === item));
+  if (isSeq(list)) list.items = list.items.filter((item) => !taken.some((entry) => entry === item));
   return taken;
 }

@@ -45,14 +45,14 @@ async function runWithProgress(shutdown: NodeShutdown, progress: Progress): Prom
   const { length } = shutdown.left;
   if (length === 0) return;
   // This interval also keeps the process alive, which the clock's timers do not.
-  const reporting = setInterval(() => progress.say(`Still terminating: ${shortened(shutdown.left)}`), reportEveryMs);
+  const reporting = setInterval(() => progress.say(`Still terminating: ${shortList(shutdown.left)}`), reportEveryMs);
   const what = length === 1 ? 'Terminating 1 pod' : `Terminating ${length} pods`;
   await progress.step(`${what} (at most ${shutdown.secondsMax} s)`, () => shutdown.run());
   clearInterval(reporting);
-  if (shutdown.left.length > 0) progress.say(`Killing pods that did not terminate: ${shortened(shutdown.left)}`);
+  if (shutdown.left.length > 0) progress.say(`Killing pods that did not terminate: ${shortList(shutdown.left)}`);
 }
 
-const shortened = (names: readonly string[]): string =>
+const shortList = (names: readonly string[]): string =>
   names.length > namedMax
     ? `${names.slice(0, namedMax).join(', ')} and ${names.length - namedMax} more`
     : names.join(', ');

@@ -38,8 +38,8 @@ export function troupeProcesses(processes: string): { entry: string; words: read
 }
 
 function argumentsOf(line: readonly string[]): readonly string[] | undefined {
-  const program = line.findIndex((word) => /(^|\/)(bundle|cli)\/main\.js$/.test(word));
-  return program === -1 ? undefined : line.slice(program + 1);
+  const entryIndex = line.findIndex((word) => /(^|\/)(bundle|cli)\/main\.js$/.test(word));
+  return entryIndex === -1 ? undefined : line.slice(entryIndex + 1);
 }
 
 function pidsIn(processes: string): string[] {

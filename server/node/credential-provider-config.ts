@@ -21,7 +21,7 @@ export function readCredentialProviders(file?: string, directory?: string): read
     reader.report('the file must have "apiVersion: kubelet.config.k8s.io/v1" and "kind: CredentialProviderConfig"');
   const listed = reader.list(fields['providers'], 'providers');
   if (listed.length === 0) reader.reject(required('providers', 'at least 1 item in plugins is required'));
-  const providers = listed.map((one, i) => readProvider(reader, one, `providers[${i}]`, directory));
+  const providers = listed.map((entry, i) => readProvider(reader, entry, `providers[${i}]`, directory));
   if (reader.problems.length > 0) throw new Error(`${FLAG} ${file}: ${reader.problems.join('\n  ')}`);
   return providers;
 }
@@ -49,8 +49,8 @@ function readProvider(reader: FieldReader, value: unknown, at: string, directory
     reader.reject(required(`${at}.matchImages`, 'at least 1 item in matchImages is required'));
   if (fields['tokenAttributes'])
     reader.report(`${at}.tokenAttributes: passing service account tokens to credential providers is not supported`);
-  const variables = reader.list(fields['env'], `${at}.env`).map((one, i) => {
-    const variable = reader.fields(one, `${at}.env[${i}]`, ['name', 'value']);
+  const variables = reader.list(fields['env'], `${at}.env`).map((entry, i) => {
+    const variable = reader.fields(entry, `${at}.env[${i}]`, ['name', 'value']);
     return ['name', 'value'].map((field) => reader.text(variable[field], `${at}.env[${i}].${field}`));
   });
   const env = { ...process.env, ...Object.fromEntries(variables) };

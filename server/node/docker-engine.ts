@@ -21,7 +21,7 @@ interface InstallOptions {
   readonly assumeYes: boolean;
   readonly progress: Progress;
   /** Whether an executable is installed. */
-  readonly has?: (program: string) => boolean;
+  readonly has?: (executable: string) => boolean;
 }
 
 /**
@@ -130,14 +130,14 @@ function describePingError(docker: DockerAddress, { code, message }: NodeJS.Errn
   return `no Docker Engine is reachable at ${dockerHost}${isPlain ? '' : ` (${message})`}`;
 }
 
-export const onPath = (program: string): boolean => findExecutable(program) !== undefined;
+export const onPath = (executable: string): boolean => findExecutable(executable) !== undefined;
 
 /** Returns an executable's absolute path. Skips node_modules/.bin, where `nft` is an unrelated JavaScript tool. */
-export function findExecutable(program: string): string | undefined {
+export function findExecutable(executable: string): string | undefined {
   const directories = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
     .split(':')
-    .filter((one) => !one.endsWith('/node_modules/.bin'));
-  return directories.map((directory) => path.resolve(directory, program)).find((file) => existsSync(file));
+    .filter((directory) => !directory.endsWith('/node_modules/.bin'));
+  return directories.map((directory) => path.resolve(directory, executable)).find((file) => existsSync(file));
 }
 
 function pause(ms: number): Promise<void> {

@@ -114,7 +114,7 @@ export async function startDocker(
     addresses,
     podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
     network: () => toNetworkCondition(network?.taken),
-    edge: () => edge.said,
+    edge: () => ingressProxy.said,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
     annotations: {
@@ -133,7 +133,7 @@ export async function startDocker(
   const dataStore = new FileAgentState(path.join(deps.dataFolder, 'agent.json'));
   const tunnel =
     network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
-  const edge = openIngressProxy(nodeName, edgeFlags, deps);
+  const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps);
   const agent: NodeAgent = new NodeAgent({
     nodeName,
     bus,
@@ -146,20 +146,25 @@ export async function startDocker(
     logger,
     dataStore,
     devices: () => plugins?.devices,
-    isCountedOn: (address) => network?.links.getsClients?.(address) || edge.countsOn(address),
+    isCountedOn: (address) => network?.links.getsClients?.(address) || ingressProxy.countsOn(address),
     host: new LinuxHost(
       addresses[0]!.address,
       deps.dataFolder,
       (id) => runtime.stats(id),
-      { network: network?.told, edge: edge.told, edgeMetrics: edge.metrics, edgeRequests: edge.lastRequests },
+      {
+        network: network?.told,
+        edge: ingressProxy.told,
+        edgeMetrics: ingressProxy.metrics,
+        edgeRequests: ingressProxy.lastRequests,
+      },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
     care: createHousekeeping(docker, deps, { thresholds, shutdownSeconds }),
     options,
   });
-  await dns?.answerFrom(agent.feeds, edge.placeFor);
+  await dns?.answerFrom(agent.feeds, ingressProxy.placeFor);
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
-    edge.openToPods(gateway);
+    ingressProxy.openToPods(gateway);
     return {
       node: nodeName,
       addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
@@ -168,7 +173,7 @@ export async function startDocker(
     };
   });
   guarded?.follow(agent.feeds);
-  edge.follow(agent, deps.edge?.isOff);
+  ingressProxy.follow(agent, deps.edge?.isOff);
   await plugins?.resume();
   const isUndecided = deps.network === 'undecided';
   const reportSwitch =
@@ -178,7 +183,7 @@ export async function startDocker(
     registered: reportSwitch ? agent.start().then(reportSwitch) : agent.start(),
     async stop() {
       await agent.stop();
-      await edge.stop();
+      await ingressProxy.stop();
       plugins?.stop();
       await dns?.stop();
       tunnel?.close();

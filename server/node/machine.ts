@@ -147,10 +147,10 @@ export function nodeNamesOf(options: MachineOptions, name?: string): readonly st
     options.runtime === 'docker'
       ? [name ?? machineName()]
       : Array.from({ length: options.nodes }, (_, i) => `${name ?? 'node'}-${i + 1}`);
-  const bad = names.find((one) => dns1123Subdomain(one).length + labelValue(one).length > 0);
-  if (bad === undefined) return names;
+  const invalid = names.find((candidate) => dns1123Subdomain(candidate).length + labelValue(candidate).length > 0);
+  if (invalid === undefined) return names;
   throw new Error(
-    `${JSON.stringify(bad)} is not a valid node name: use at most 63 lowercase letters, digits, dashes and dots in --name`,
+    `${JSON.stringify(invalid)} is not a valid node name: use at most 63 lowercase letters, digits, dashes and dots in --name`,
   );
 }
 

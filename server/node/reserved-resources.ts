@@ -37,7 +37,9 @@ export function reservedOf(
 ): Quantities {
   const { memory = 0, 'ephemeral-storage': disk = 0, ...others } = amountsOf(requested);
   const thresholdBytes = (wanted: Threshold['signal'], capacity: number) =>
-    thresholds.filter(({ signal }) => signal === wanted).reduce((sum, one) => sum + leastOf(one, capacity), 0);
+    thresholds
+      .filter(({ signal }) => signal === wanted)
+      .reduce((sum, threshold) => sum + leastOf(threshold, capacity), 0);
   return {
     ...(others['cpu'] ? { cpu: `${others['cpu']}m` } : {}),
     memory: String(memory + thresholdBytes('memory.available', whole.memoryBytes)),

@@ -145,9 +145,9 @@ function stringIn(message: unknown, field: string): string {
   return value;
 }
 
-function numberIn(message: unknown, field: string, most: number): number {
+function numberIn(message: unknown, field: string, max: number): number {
   const value = (message as Record<string, unknown> | undefined)?.[field];
-  if (typeof value !== 'number' || !(value >= 0 && value <= most))
-    throw new BadRequestError(`${field} must be a number from 0 to ${most}`);
+  if (typeof value !== 'number' || !(value >= 0 && value <= max))
+    throw new BadRequestError(`${field} must be a number from 0 to ${max}`);
   return value;
 }

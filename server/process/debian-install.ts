@@ -46,17 +46,17 @@ export async function withoutServices(work: () => Promise<void>, file = policyFi
 
 /** Runs a command with its output on stderr. Rejects unless it exits with 0. */
 export function runVisibly(
-  program: string,
+  executable: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: ['ignore', 2, 2], env });
+    const child = spawn(executable, args, { stdio: ['ignore', 2, 2], env });
     child.on('error', reject);
     child.on('exit', (code) =>
       code === 0
         ? resolve()
-        : reject(new Error(`${program} ${args.join(' ')} exited with code ${code}; see its output above`)),
+        : reject(new Error(`${executable} ${args.join(' ')} exited with code ${code}; see its output above`)),
     );
   });
 }

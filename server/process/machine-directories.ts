@@ -40,7 +40,7 @@ export function dataDirectoryProblem(data: string, isControlPlane: boolean, tabl
   const [entry] = entriesIn(data);
   if (entry !== undefined) return `the data directory ${data} is not empty (it has ${entry}): empty it, ${other}`;
   const { point, options } = mountOf(data, table);
-  const option = ['ro', 'noexec'].find((one) => options.includes(one));
+  const option = ['ro', 'noexec'].find((candidate) => options.includes(candidate));
   if (option !== undefined)
     return `${point} is mounted with ${option}, but Troupe writes to ${data} and runs executables from it: remount it, ${other}`;
   const closed = isControlPlane ? closedAncestor(existsSync(data) ? path.dirname(real) : real) : undefined;

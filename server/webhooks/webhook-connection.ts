@@ -15,7 +15,7 @@ export interface WebhookConnection {
 /** Returns the entry called `name`, or the first entry if no name is given. */
 function entryOf(config: JsonObject, list: string, part: string, name: unknown): JsonObject {
   const all = Array.isArray(config[list]) ? config[list].filter(isJsonObject) : [];
-  const entry = name ? all.find((one) => one['name'] === name) : all[0];
+  const entry = name ? all.find((candidate) => candidate['name'] === name) : all[0];
   const value = entry?.[part];
   return isJsonObject(value) ? value : {};
 }

@@ -27,7 +27,7 @@ export interface ApiLocation {
 
 /** Resolves when machines can be connected. The network is removed when this process exits. */
 export async function startNetwork(api: ApiLocation): Promise<LabNetwork> {
-  const { server, port: apiPort } = await listening();
+  const { server, port: apiPort } = await listenOnFreePort();
   const args = [apiPort, api.addresses.join(','), api.port ?? apiPort].map(String);
   const child = spawn('unshare', ['--net', process.execPath, switchScript, ...args], {
     detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
@@ -42,7 +42,7 @@ export async function startNetwork(api: ApiLocation): Promise<LabNetwork> {
 }
 
 /** Chooses a port in the same way as `npm start`. */
-async function listening(): Promise<{ server: Server; port: number }> {
+async function listenOnFreePort(): Promise<{ server: Server; port: number }> {
   for (const port of apiPortsOf(undefined, undefined)) {
     const server = createServer().listen(port, '127.0.0.1');
     const address = await once(server, 'listening').then(

@@ -81,14 +81,14 @@ async function checkPrerequisites(assumeYes: boolean): Promise<{ nats: string; r
     throw new Error('the lab creates network namespaces, which requires root on Linux: run `sudo npm run lab -- 2`');
   const reason = await installEngine({ assumeYes, progress });
   if (reason !== undefined) throw new Error(`each machine of the lab starts a Docker Engine, but ${reason}`);
-  const missing = ['containerd', 'busybox', 'unshare', 'nsenter'].find((program) => !onPath(program));
+  const missing = ['containerd', 'busybox', 'unshare', 'nsenter'].find((executable) => !onPath(executable));
   if (missing !== undefined)
     throw new Error(`the lab needs ${missing}: run \`apt-get install containerd busybox-static util-linux\``);
   return { nats: await server('nats-server'), redis: await server('redis-server') };
 }
 
-async function server(program: string): Promise<string> {
-  const found = await ensureServer(program, path.join(buildDirectory, program), progress);
+async function server(executable: string): Promise<string> {
+  const found = await ensureServer(executable, path.join(buildDirectory, executable), progress);
   if (found.kind === 'found') return found.binary;
   throw new Error(`the control plane of the lab needs NATS and Redis, but ${found.why}`);
 }

@@ -92,7 +92,7 @@ function readFields(body: string, self: string, reference: string): ModelField[]
       name: start[1]!,
       required: !start[2],
       type: type.slice(0, -1).replaceAll(new RegExp(`\\b${self}\\b`, 'g'), reference),
-      description: plain(comment),
+      description: toDescription(comment),
     });
     comment = [];
   }
@@ -103,11 +103,11 @@ function descriptionBefore(text: string, end: number): string {
   const before = text.slice(0, Math.max(end, 0));
   if (!before.trimEnd().endsWith('*/')) return '';
   const lines = before.slice(before.lastIndexOf('/**')).trimEnd().split('\n').slice(1, -1);
-  return plain(lines.map((line) => line.slice(2)));
+  return toDescription(lines.map((line) => line.slice(2)));
 }
 
 /** Converts the lines of a doc comment to a description, without tags and escapes. */
-function plain(lines: readonly string[]): string {
+function toDescription(lines: readonly string[]): string {
   return lines
     .map((line) => line.replace(/^ /, ''))
     .filter((line) => !/^@(deprecated|format|default|enum)\b/.test(line))

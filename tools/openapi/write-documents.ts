@@ -33,7 +33,7 @@ export function writeDocuments(out: string, kinds: readonly ServedKind[], table:
     list[path] = { file, hash: createHash('sha512').update(content).digest('hex').toUpperCase(), size: content.length };
   };
   const saveJson = (path: string, document: Json) => save(path, 'json', Buffer.from(JSON.stringify(document)));
-  const parts = partsOf(kinds, table);
+  const parts = documentsByPath(kinds, table);
   for (const [path, part] of parts) {
     const { paths, definitions: schemas } = contents([part], table, models, 3);
     saveJson(path, { openapi: '3.0.0', info, paths, components: { schemas, securitySchemes } });
@@ -51,7 +51,7 @@ export function writeDocuments(out: string, kinds: readonly ServedKind[], table:
 }
 
 /** Keyed by the path under `/openapi/v3/`. */
-function partsOf(kinds: readonly ServedKind[], table: Table): Map<string, Part> {
+function documentsByPath(kinds: readonly ServedKind[], table: Table): Map<string, Part> {
   const parts = new Map<string, Part>();
   for (const [root, served] of Map.groupBy(kinds, rootOf))
     parts.set(root.slice(1), { kinds: served, paths: served.flatMap((kind) => pathsOf(kind, table)) });

@@ -30,10 +30,10 @@ export async function makeOfflineInstaller(source: Source, directory: string, fi
   await makeDebianArchive(source, tree, own);
   const entries = [await entryOf(own)];
   await withPackages(directory, { names: packages, suite, has: '' }, async (archives) => {
-    for (const one of archives.toSorted()) {
-      const entry = await entryOf(one);
+    for (const archive of archives.toSorted()) {
+      const entry = await entryOf(archive);
       if (/^Priority: required$/m.test(entry)) continue; // Every Debian system has it.
-      cpSync(one, path.join(repository, path.basename(one)));
+      cpSync(archive, path.join(repository, path.basename(archive)));
       entries.push(entry);
     }
   });

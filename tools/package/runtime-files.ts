@@ -38,7 +38,7 @@ export async function readSource(root: string): Promise<Source> {
 export async function stageRuntimeFiles({ root }: Source, directory: string): Promise<void> {
   const copy = (name: string) => cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
   const { files, ...rest } = packageJson(root);
-  for (const name of files.filter((one) => one !== bundle)) copy(name);
+  for (const name of files.filter((file) => file !== bundle)) copy(name);
   for (const name of [...usedChunks(root), ...(await moduleFiles(root)), 'LICENSE']) copy(name);
   writeFileSync(
     path.join(directory, 'package.json'),

@@ -21,8 +21,8 @@ export async function seal(directory: string, { seconds }: Source, forAll: reado
 
 /** Writes the contents of a sealed directory to a tar archive. */
 export async function archive(directory: string, file: string): Promise<void> {
-  const alike = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--format=gnu'];
-  await run('tar', [...alike, '-cf', file, '-C', directory, '.']);
+  const reproducibleFlags = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--format=gnu'];
+  await run('tar', [...reproducibleFlags, '-cf', file, '-C', directory, '.']);
 }
 
 /** SHA-256 in hex. */

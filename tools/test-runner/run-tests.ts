@@ -86,14 +86,14 @@ function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {
  * that package.json lists.
  */
 function avaArguments(args: readonly string[]): string[] {
-  const files = args.filter((arg) => !arg.startsWith('-')).flatMap(compiled);
+  const files = args.filter((arg) => !arg.startsWith('-')).flatMap(compiledPaths);
   const options = args.filter((arg) => arg.startsWith('-'));
   // More files than processors, because tests of whole clusters spend half of their time waiting.
   const concurrency = 2 + availableParallelism();
   return ['--concurrency', String(concurrency), ...options, ...files];
 }
 
-function compiled(arg: string): string[] {
+function compiledPaths(arg: string): string[] {
   const source = path.relative(root, path.resolve(root, arg));
   const name = path.join(
     buildDirectory,
@@ -119,8 +119,8 @@ function runAva(
 ): Promise<{ code: number; report: string }> {
   const ava = path.join(root, 'node_modules', 'ava', 'entrypoints', 'cli.js');
   const color = process.stdout.isTTY ? { FORCE_COLOR: '1' } : {};
-  const [program, ...line] = [...entering, process.execPath, ava, ...args];
-  const child = spawn(program!, line, {
+  const [executable, ...line] = [...entering, process.execPath, ava, ...args];
+  const child = spawn(executable!, line, {
     cwd: root,
     stdio: ['inherit', 'pipe', 'inherit'],
     env: { ...env, ...color },

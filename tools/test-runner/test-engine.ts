@@ -117,19 +117,19 @@ export async function startTestEngine(
   const restart = async () => {
     shell.stdin.write('\n');
     await Promise.race([once(shell.stdout, 'data'), once(shell, 'exit')]);
-    if (!(await comesUp(shell, docker))) throw new Error(`the Docker Engine did not start again: ${log.trim()}`);
+    if (!(await waitUntilUp(shell, docker))) throw new Error(`the Docker Engine did not start again: ${log.trim()}`);
   };
   const own = { pid: shell.pid!, restart, end: () => endOf(shell) };
   // Entering a mount namespace resets the working directory.
   const mounts = isolateMounts ? [`--mount=/proc/${shell.pid}/ns/mnt`, 'env', `--chdir=${process.cwd()}`] : [];
   const entering = ['nsenter', `--net=/proc/${shell.pid}/ns/net`, ...mounts];
-  if (await comesUp(shell, docker)) return { ...own, engine: { kind: 'answers', docker }, entering };
+  if (await waitUntilUp(shell, docker)) return { ...own, engine: { kind: 'answers', docker }, entering };
   await own.end();
   const why = `no Docker Engine could be started in a network of its own: ${log.trim()}`;
   return { ...own, engine: { kind: 'absent', why }, entering: [] };
 }
 
-async function comesUp(shell: ChildProcess, docker: DockerAddress): Promise<boolean> {
+async function waitUntilUp(shell: ChildProcess, docker: DockerAddress): Promise<boolean> {
   for (let tries = 0; tries < startTriesMax && shell.exitCode === null; tries++) {
     if (await isEngineReachable(docker)) return true;
     await pause(startPauseMs);

@@ -11,22 +11,22 @@ export type TestServer =
 
 /** Reuses an earlier download in `directory`. */
 export async function ensureServer(
-  program: string,
+  executable: string,
   directory: string,
   progress: Progress,
-  packageName = program,
+  packageName = executable,
 ): Promise<TestServer> {
   // Debian installs nats-server outside of an ordinary user's PATH.
-  const installed = [program, `/usr/sbin/${program}`].find(runs);
+  const installed = [executable, `/usr/sbin/${executable}`].find(runs);
   if (installed) return { kind: 'found', binary: installed };
-  const fetched = path.join(directory, program);
+  const fetched = path.join(directory, executable);
   if (runs(fetched)) return { kind: 'found', binary: fetched };
-  const reason = `no ${program} is on the PATH`;
+  const reason = `no ${executable} is on the PATH`;
   const suite = machineSuite();
   if (!suite) return { kind: 'absent', why: `${reason}, and this is no Debian that could provide one` };
   try {
     await progress.step(`Fetching Debian ${suite}'s ${packageName}, since ${reason}`, () =>
-      fetch(program, packageName, suite, directory),
+      fetch(executable, packageName, suite, directory),
     );
   } catch (error) {
     return { kind: 'absent', why: `${reason}, and Debian's can't be had: ${(error as Error).message}` };
@@ -58,13 +58,13 @@ const runs = (binary: string): boolean =>
   ['--version', '-v'].some((flag) => spawnSync(binary, [flag], { stdio: 'ignore' }).status === 0);
 
 /** Writes a wrapper script that sets the library path. The script uses `exec`, so its process ID is the server's. */
-async function fetch(program: string, packageName: string, suite: string, directory: string): Promise<void> {
+async function fetch(executable: string, packageName: string, suite: string, directory: string): Promise<void> {
   mkdirSync(directory, { recursive: true });
   await unpackPackage(directory, { name: packageName, suite, withDependencies: true });
-  const [binary] = globSync(path.join(directory, 'usr', '{bin,sbin}', program));
-  if (!binary) throw new Error(`Debian's package has no ${program}`);
+  const [binary] = globSync(path.join(directory, 'usr', '{bin,sbin}', executable));
+  if (!binary) throw new Error(`Debian's package has no ${executable}`);
   const libraries = globSync(path.join(directory, 'usr', 'lib', '*-linux-gnu*')).join(':');
-  const script = path.join(directory, program);
+  const script = path.join(directory, executable);
   writeFileSync(script, `#!/bin/sh\nLD_LIBRARY_PATH='${libraries}' exec '${binary}' "$@"\n`);
   chmodSync(script, 0o755);
 }

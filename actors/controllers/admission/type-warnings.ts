@@ -23,7 +23,7 @@ export function typeWarnings(spec: IValidatingAdmissionPolicySpec, kinds: KindCa
     return { kind, variables: compileVariables(variables, paramKind !== undefined, types) };
   });
   const warningsOf = (fieldRef: string, text: string | undefined): IExpressionWarning[] => {
-    const found = text ? checked.flatMap((one) => issuesOf(text, one)) : [];
+    const found = text ? checked.flatMap((kind) => issuesOf(text, kind)) : [];
     return found.length === 0 ? [] : [{ fieldRef, warning: found.join('\n') }];
   };
   return validations.flatMap(({ expression, messageExpression }, i) => [

@@ -38,7 +38,7 @@ export function checkReachability(
   const called = `service/${name} in ${JSON.stringify(namespace)}`;
   if (!service) return condition('False', 'ServiceNotFound', `${called} is not present`);
   if ((service.spec?.type ?? 'ClusterIP') !== 'ClusterIP') return undefined;
-  const served = service.spec?.ports?.find((one) => one.port === port);
+  const served = service.spec?.ports?.find((servicePort) => servicePort.port === port);
   if (!served) return condition('False', 'ServicePortError', `${called} is not listening on port ${port}`);
   if (slices.length === 0) return condition('False', 'EndpointsNotFound', `cannot find endpointslices for ${called}`);
   const portName = served.name ?? '';

@@ -5,7 +5,7 @@ const ableToScale = (status: ScalingCondition['status'], reason: string, message
   return { type: 'AbleToScale', status, reason, message };
 };
 
-const others = ({ conditions }: Decision): ScalingCondition[] =>
+const otherConditions = ({ conditions }: Decision): ScalingCondition[] =>
   conditions.filter(({ type }) => type !== 'AbleToScale');
 
 /** The decision when the target's scale could not be read. `reason` is the error message. */
@@ -23,7 +23,7 @@ export function withUnchangedScale(decision: Decision): Decision {
 
 export function withSuccessfulRescale(decision: Decision): Decision {
   const message = `the HPA controller was able to update the target scale to ${decision.replicas}`;
-  return { ...decision, conditions: [ableToScale('True', 'SucceededRescale', message), ...others(decision)] };
+  return { ...decision, conditions: [ableToScale('True', 'SucceededRescale', message), ...otherConditions(decision)] };
 }
 
 export function withFailedRescale(decision: Decision, problem: string): Decision {
@@ -33,7 +33,7 @@ export function withFailedRescale(decision: Decision, problem: string): Decision
     ...decision,
     why: '',
     isFailed: true,
-    conditions: [ableToScale('False', 'FailedUpdateScale', message), ...others(decision)],
+    conditions: [ableToScale('False', 'FailedUpdateScale', message), ...otherConditions(decision)],
     warnings: [...warnings, ['FailedRescale', `New size: ${replicas}; reason: ${reason}; error: ${problem}`]],
   };
 }

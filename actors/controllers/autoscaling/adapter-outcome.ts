@@ -34,12 +34,12 @@ export function adapterOutcome(
   response: AdapterResponse,
 ): MetricOutcome {
   const { pods, object, external } = metric;
-  if (pods) return ofPods(pods, measured, response);
-  if (object) return ofObject(object, measured, response);
-  return ofExternal(external!, measured, response);
+  if (pods) return podsMetricOutcome(pods, measured, response);
+  if (object) return objectMetricOutcome(object, measured, response);
+  return externalMetricOutcome(external!, measured, response);
 }
 
-function ofPods(
+function podsMetricOutcome(
   { metric, target }: IPodsMetricSource,
   measured: MeasuredTarget,
   response: AdapterResponse,
@@ -57,7 +57,11 @@ function ofPods(
   }
 }
 
-function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, response: AdapterResponse): MetricOutcome {
+function objectMetricOutcome(
+  source: IObjectMetricSource,
+  measured: MeasuredTarget,
+  response: AdapterResponse,
+): MetricOutcome {
   const { metric, describedObject, target } = source;
   const { kind, name } = describedObject;
   const isShared = target.averageValue !== undefined;
@@ -74,7 +78,11 @@ function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, respons
   return { replicas, name: called, status: { type: 'Object', object: { describedObject, metric, current } } };
 }
 
-function ofExternal(source: IExternalMetricSource, measured: MeasuredTarget, response: AdapterResponse): MetricOutcome {
+function externalMetricOutcome(
+  source: IExternalMetricSource,
+  measured: MeasuredTarget,
+  response: AdapterResponse,
+): MetricOutcome {
   const { metric, target } = source;
   const { name, selector } = metric;
   const inner = target.averageValue === undefined ? `external metric ${name}` : `${name} external metric`;

@@ -76,17 +76,17 @@ export function decideByMetrics(
   memory: ScalingHistory,
   nowMs: number,
 ): Decision {
-  const proposals = outcomes.filter((one): one is MetricProposal => 'replicas' in one);
-  const failures = outcomes.filter((one): one is MetricFailure => 'reason' in one);
-  const metrics = outcomes.map((one) => ('status' in one ? one.status : { type: '' }));
+  const proposals = outcomes.filter((outcome): outcome is MetricProposal => 'replicas' in outcome);
+  const failures = outcomes.filter((outcome): outcome is MetricFailure => 'reason' in outcome);
+  const metrics = outcomes.map((outcome) => ('status' in outcome ? outcome.status : { type: '' }));
   const highest = proposals.reduce<MetricProposal | undefined>(
-    (first, one) => (first && first.replicas >= one.replicas ? first : one),
+    (first, proposal) => (first && first.replicas >= proposal.replicas ? first : proposal),
     undefined,
   );
   const warnings = failures.map(({ reason, message }) => [reason, message] as const);
   // Never scale down while a metric is failing: it might have proposed more replicas.
   if (!highest || (failures.length > 0 && highest.replicas < current))
-    return failed(current, failures, outcomes.length, { metrics, warnings });
+    return failedDecision(current, failures, outcomes.length, { metrics, warnings });
   const { replicas: proposed, name } = highest;
   const { minReplicas: min = 1, maxReplicas: max } = spec;
   const { replicas, able, limit, isLimited } = applyScalingRules(
@@ -111,7 +111,7 @@ export function decideByMetrics(
   };
 }
 
-function failed(
+function failedDecision(
   replicas: number,
   failures: readonly MetricFailure[],
   count: number,

@@ -25,7 +25,7 @@ export const failure = (reason: string, message: string, what: string): MetricFa
 /** Evaluates a resource metric. Returns undefined for a metric that requires an adapter. */
 export function resourceOutcome(metric: IMetricSpec, measured: Measured): MetricOutcome | undefined {
   const source = metric.resource ?? metric.containerResource;
-  return source && ofResource(metric.type, source, measured);
+  return source && resourceMetricOutcome(metric.type, source, measured);
 }
 
 interface Source {
@@ -34,7 +34,7 @@ interface Source {
   readonly target: IMetricTarget;
 }
 
-function ofResource(type: string, { name, container, target }: Source, measured: Measured): MetricOutcome {
+function resourceMetricOutcome(type: string, { name, container, target }: Source, measured: Measured): MetricOutcome {
   const { averageUtilization: utilizationPercent, averageValue } = target;
   try {
     const { replicas, current } = proposalOf({ resource: name, container, utilizationPercent, averageValue }, measured);

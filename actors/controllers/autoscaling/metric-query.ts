@@ -21,7 +21,7 @@ export interface QueryTarget {
 }
 
 /** `segments` begins with the namespace. */
-function question(
+function buildQuery(
   api: MetricQuery['api'],
   segments: readonly string[],
   query: Readonly<Record<string, string>>,
@@ -41,17 +41,17 @@ export function buildMetricQuery(
 ): MetricQuery | undefined {
   if (external) {
     const { metric } = external;
-    return question('external', [namespace, metric.name], { labelSelector: selectorOf(metric) });
+    return buildQuery('external', [namespace, metric.name], { labelSelector: selectorOf(metric) });
   }
   if (pods) {
     const { metric } = pods;
     const query = { labelSelector: podSelector, metricLabelSelector: selectorOf(metric) };
-    return question('custom', [namespace, 'pods', '*', metric.name], query);
+    return buildQuery('custom', [namespace, 'pods', '*', metric.name], query);
   }
   if (!object) return undefined;
   const { metric, describedObject } = object;
   const { apiVersion = '', kind, name } = describedObject;
   const isNamespace = kind === 'Namespace' && !apiVersion.includes('/');
   const described = isNamespace ? ['metrics'] : [resourceOf(apiVersion, kind), name];
-  return question('custom', [namespace, ...described, metric.name], { metricLabelSelector: selectorOf(metric) });
+  return buildQuery('custom', [namespace, ...described, metric.name], { metricLabelSelector: selectorOf(metric) });
 }

@@ -26,7 +26,8 @@ function isNear(before: IMetricStatus | undefined, after: IMetricStatus): boolea
 
 /** Whether the statuses differ only by small changes in their metrics. */
 export function isMinorChange(before: Status | undefined, after: Status): boolean {
-  const [was = [], is = []] = [before?.currentMetrics, after.currentMetrics];
-  if (!before || was.length !== is.length || !is.every((metric, i) => isNear(was[i], metric))) return false;
+  const [previous = [], current = []] = [before?.currentMetrics, after.currentMetrics];
+  if (!before || previous.length !== current.length || !current.every((metric, i) => isNear(previous[i], metric)))
+    return false;
   return deepEqual({ ...before, currentMetrics: [] }, { ...after, currentMetrics: [] });
 }

@@ -55,10 +55,14 @@ function proposedBy(targetOf: () => Target, samples: Samples, measured: Measured
   if (samples.used.size === 0)
     throw new MetricError('did not receive metrics for targeted pods (pods might be unready)');
   const target = targetOf();
-  return { replicas: wanted(target, samples, measured), current: target.currentOf(samples.used) };
+  return { replicas: desiredReplicas(target, samples, measured), current: target.currentOf(samples.used) };
 }
 
-function wanted(target: Target, { used, unready, missing }: Samples, { replicas, tolerance }: Measured): number {
+function desiredReplicas(
+  target: Target,
+  { used, unready, missing }: Samples,
+  { replicas, tolerance }: Measured,
+): number {
   const scaled = (ratio: number, count: number) => Math.ceil(ratio * Math.min(count, replicas));
   const ratio = target.ratioOf(used);
   const isGrowing = ratio > 1;

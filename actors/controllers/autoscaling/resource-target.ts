@@ -12,7 +12,7 @@ export interface Target {
   currentOf(used: UsageByPod): Proposal['current'];
 }
 
-const sumOf = (amounts: Iterable<number>): number => [...amounts].reduce((sum, one) => sum + one, 0);
+const sumOf = (amounts: Iterable<number>): number => [...amounts].reduce((sum, amount) => sum + amount, 0);
 const averageOf = (used: UsageByPod): number => Math.trunc(sumOf(used.values()) / used.size);
 
 /** Formats the amount in the resource's customary unit. */
@@ -54,9 +54,9 @@ function requestOf(pod: MeteredPod, { resource, container }: ResourceMetric): nu
     if (whole === undefined) throw new MetricError(`missing pod-level request for ${resource} in Pod ${name}`);
     return resource === 'cpu' ? whole : whole * 1000;
   }
-  const chosen = containers.filter((one) => container === undefined || one.name === container);
+  const chosen = containers.filter((candidate) => container === undefined || candidate.name === container);
   if (chosen.length === 0) throw new MetricError(`container ${container} not found in Pod ${name}`);
-  return sumOf(chosen.map((one) => requestedBy(one, resource, name)));
+  return sumOf(chosen.map((candidate) => requestedBy(candidate, resource, name)));
 }
 
 function requestedBy({ name, requests }: RequestingContainer, resource: string, pod: string): number {

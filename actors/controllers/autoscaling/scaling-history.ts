@@ -32,11 +32,17 @@ export function initialHistory(replicas: number, lastScaleMs: number | undefined
 export function withProposal({ proposals, changes }: ScalingHistory, replicas: number, atMs: number): ScalingHistory {
   const last = proposals.at(-1);
   const others = last?.replicas === replicas ? proposals.slice(0, -1) : proposals;
-  return { changes, proposals: [...others.filter((one) => atMs - one.atMs <= RETENTION_MS), { replicas, atMs }] };
+  return {
+    changes,
+    proposals: [...others.filter((proposal) => atMs - proposal.atMs <= RETENTION_MS), { replicas, atMs }],
+  };
 }
 
 export function withChange({ proposals, changes }: ScalingHistory, replicas: number, atMs: number): ScalingHistory {
-  return { proposals, changes: [...changes.filter((one) => atMs - one.atMs <= RETENTION_MS), { replicas, atMs }] };
+  return {
+    proposals,
+    changes: [...changes.filter((change) => atMs - change.atMs <= RETENTION_MS), { replicas, atMs }],
+  };
 }
 
 /** Returns the proposals made in the last `seconds`. */

@@ -56,19 +56,19 @@ export function applyScalingRules(
 ): NormalizedReplicas {
   const { current, proposed } = sizes;
   const { scaleUp = {}, scaleDown = {} } = behavior ?? {};
-  const stable = behavior ? stabilized(scaleUp, scaleDown, sizes, memory, nowMs) : highestRecent(sizes, memory, nowMs);
+  const stable = behavior ? stabilize(scaleUp, scaleDown, sizes, memory, nowMs) : highestRecent(sizes, memory, nowMs);
   const stabilizedCondition = behavior && proposed >= current ? GROWS_LATER : SHRINKS_LATER;
   const able = stable === proposed ? READY : stabilizedCondition;
   const growth = behavior ? limitOf(scaleUp, 1, current, memory, nowMs) : Math.max(2 * current, 4);
   const shrinkage = behavior ? limitOf(scaleDown, -1, current, memory, nowMs) : 0;
-  const [replicas, limit] = bounded(stable, sizes, growth, shrinkage);
+  const [replicas, limit] = applyLimits(stable, sizes, growth, shrinkage);
   return { replicas, able, limit, isLimited: replicas !== stable };
 }
 
 const highestRecent = ({ proposed }: Sizes, memory: ScalingHistory, nowMs: number): number =>
   Math.max(proposed, ...proposedWithin(memory, SHRINK_WINDOW_SECONDS, nowMs));
 
-function stabilized(
+function stabilize(
   up: IHPAScalingRules,
   down: IHPAScalingRules,
   { current, proposed }: Sizes,
@@ -82,16 +82,16 @@ function stabilized(
   return Math.min(highest, Math.max(lowest, current));
 }
 
-function bounded(
+function applyLimits(
   wanted: number,
   { current, min, max }: Sizes,
   growth: number,
   shrinkage: number,
 ): [number, ConditionReason] {
-  const [most, maxReason] = max > growth ? [Math.max(growth, current), GROWS_TOO_FAST] : [max, TOO_MANY];
-  const [least, minReason] = min < shrinkage ? [Math.min(shrinkage, current), SHRINKS_TOO_FAST] : [min, TOO_FEW];
-  if (wanted > most) return [most, maxReason];
-  if (wanted < least) return [least, minReason];
+  const [maximum, maxReason] = max > growth ? [Math.max(growth, current), GROWS_TOO_FAST] : [max, TOO_MANY];
+  const [minimum, minReason] = min < shrinkage ? [Math.min(shrinkage, current), SHRINKS_TOO_FAST] : [min, TOO_FEW];
+  if (wanted > maximum) return [maximum, maxReason];
+  if (wanted < minimum) return [minimum, minReason];
   return [wanted, IN_RANGE];
 }
 
@@ -106,14 +106,14 @@ function limitOf(
   if (selectPolicy === 'Disabled' || policies.length === 0) return current;
   const allowed = policies.map((policy) => {
     const grown = grownWithin(memory, policy.periodSeconds, nowMs);
-    return grown === undefined ? current : changed(current - grown, policy, direction);
+    return grown === undefined ? current : applyPolicy(current - grown, policy, direction);
   });
   const isWidest = selectPolicy !== 'Min';
   return isWidest === direction > 0 ? Math.max(...allowed) : Math.min(...allowed);
 }
 
 /** Rounds up when scaling up. Otherwise a small target would never grow. */
-function changed(atPeriodStart: number, { type, value }: IHPAScalingPolicy, direction: 1 | -1): number {
+function applyPolicy(atPeriodStart: number, { type, value }: IHPAScalingPolicy, direction: 1 | -1): number {
   if (type === 'Pods') return atPeriodStart + direction * value;
   const size = atPeriodStart * (1 + (direction * value) / 100);
   return direction > 0 ? Math.ceil(size) : Math.trunc(size);

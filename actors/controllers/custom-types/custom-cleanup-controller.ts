@@ -92,12 +92,12 @@ function withoutFinalizer(definition: KubeObject): KubeObject | undefined {
   return { ...definition, metadata: { ...metadata, finalizers } };
 }
 
-const terminating = (status: 'True' | 'False', reason: string, message: string): Condition => ({
+const terminatingCondition = (status: 'True' | 'False', reason: string, message: string): Condition => ({
   type: 'Terminating',
   status,
   reason,
   message,
 });
-const DELETING = terminating('True', 'InstanceDeletionInProgress', 'CustomResource deletion is in progress');
-const DELETED = terminating('False', 'InstanceDeletionCompleted', 'removed all instances');
-const NEVER = terminating('False', 'NeverEstablished', 'resource was never established');
+const DELETING = terminatingCondition('True', 'InstanceDeletionInProgress', 'CustomResource deletion is in progress');
+const DELETED = terminatingCondition('False', 'InstanceDeletionCompleted', 'removed all instances');
+const NEVER = terminatingCondition('False', 'NeverEstablished', 'resource was never established');

@@ -43,7 +43,7 @@ export class CustomNamesController implements Controller {
     const conditions = definition.status?.conditions as readonly Condition[] | undefined;
     const isEstablished = conditionOf(conditions, 'Established')?.status === 'True';
     if (areNamesAccepted(definition) && isEstablished) return done;
-    const others = [...this.#definitions.by('group', definition.spec.group)].filter((one) => one !== definition);
+    const others = [...this.#definitions.by('group', definition.spec.group)].filter((other) => other !== definition);
     const { acceptedNames, condition } = checkNameConflicts(
       definition,
       others.flatMap(({ status }) => (status?.acceptedNames ? [status.acceptedNames] : [])),
@@ -51,7 +51,7 @@ export class CustomNamesController implements Controller {
     const isAccepted = condition.status === 'True';
     // Clients write as soon as they see Established, so first verify that the type's actors respond.
     if (isAccepted && !isEstablished) await client.read(key, definition.spec.scope === 'Cluster' ? '-' : '-/-');
-    const established = isAccepted ? establishing(definition) : NOT_ACCEPTED;
+    const established = isAccepted ? establishedCondition(definition) : NOT_ACCEPTED;
     const now = formatTime(this.#context.clock.now());
     const named = setCondition(conditions, condition, now);
     const status = {
@@ -85,7 +85,7 @@ const INVALID_CA_BUNDLE: Condition = {
   reason: 'InvalidCABundle',
   message: 'The conversion webhook CABundle is invalid',
 };
-const establishing = (definition: CustomResourceDefinition): Condition =>
+const establishedCondition = (definition: CustomResourceDefinition): Condition =>
   findCaBundleError(caBundleOf(definition)) === undefined ? ESTABLISHED : INVALID_CA_BUNDLE;
 const NOT_ACCEPTED: Condition = {
   type: 'Established',

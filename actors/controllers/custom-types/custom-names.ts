@@ -9,7 +9,7 @@ export interface NamesVerdict {
   readonly condition: Condition;
 }
 
-const nothing: DefinitionNames = { plural: '', kind: '' };
+const noNames: DefinitionNames = { plural: '', kind: '' };
 
 /** `others` are the accepted names of the group's other definitions. A conflicting name keeps its previous value. */
 export function checkNameConflicts(
@@ -17,7 +17,7 @@ export function checkNameConflicts(
   others: readonly DefinitionNames[],
 ): NamesVerdict {
   const { names } = spec;
-  const before = status?.acceptedNames ?? nothing;
+  const before = status?.acceptedNames ?? noNames;
   const resources = new Set(
     others.flatMap(({ plural, singular, shortNames = [] }) => [plural, singular, ...shortNames]),
   );

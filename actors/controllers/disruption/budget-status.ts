@@ -20,7 +20,7 @@ export interface Expectation {
   readonly desired: number;
 }
 
-function scaled(value: number | string, of: number): number {
+function scaleIntOrPercent(value: number | string, of: number): number {
   return typeof value === 'number' ? value : Math.ceil((Number.parseInt(value, 10) * of) / 100);
 }
 
@@ -33,11 +33,11 @@ export function needsScale({ spec }: PodDisruptionBudget): boolean {
 export function expectationOf({ spec }: PodDisruptionBudget, pods: number, scale: number): Expectation {
   const { maxUnavailable, minAvailable } = spec ?? {};
   if (maxUnavailable !== undefined) {
-    return { expected: scale, desired: Math.max(0, scale - scaled(maxUnavailable, scale)) };
+    return { expected: scale, desired: Math.max(0, scale - scaleIntOrPercent(maxUnavailable, scale)) };
   }
   if (minAvailable === undefined) return { expected: 0, desired: 0 };
   if (typeof minAvailable === 'number') return { expected: pods, desired: minAvailable };
-  return { expected: scale, desired: scaled(minAvailable, scale) };
+  return { expected: scale, desired: scaleIntOrPercent(minAvailable, scale) };
 }
 
 export interface Disrupted {

@@ -128,7 +128,7 @@ export class DisruptionController implements Controller {
       const message = `Pods selected by this PodDisruptionBudget (selector: ${selector}) ${UNMANAGED}`;
       this.#context.events.record(budget, 'Warning', 'UnmanagedPods', message);
     }
-    return [...replicas.values()].reduce((total, one) => total + one, 0);
+    return [...replicas.values()].reduce((total, count) => total + count, 0);
   }
 
   async #write(budget: PodDisruptionBudget, status: BudgetStatus, client: ResourceClient): Promise<void> {

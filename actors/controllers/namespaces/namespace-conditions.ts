@@ -22,7 +22,7 @@ function discoveryFailure(unavailable: readonly string[]): Condition {
   return { type, status: 'True', reason: 'DiscoveryFailed', message };
 }
 
-const sorted = (counts: ReadonlyMap<string, number>, text: (name: string, count: number) => string): string =>
+const formatCounts = (counts: ReadonlyMap<string, number>, text: (name: string, count: number) => string): string =>
   [...counts]
     .map(([name, count]) => text(name, count))
     .sort()
@@ -43,7 +43,7 @@ function contentRemaining({ instances }: RemainingContent): Condition {
   if (instances.size === 0) {
     return { type, status: 'False', reason: 'ContentRemoved', message: 'All content successfully removed' };
   }
-  const list = sorted(instances, (name, count) => `${name} has ${count} resource instances`);
+  const list = formatCounts(instances, (name, count) => `${name} has ${count} resource instances`);
   return { type, status: 'True', reason: 'SomeResourcesRemain', message: `Some resources are remaining: ${list}` };
 }
 
@@ -53,7 +53,7 @@ function finalizersRemaining({ finalizers }: RemainingContent): Condition {
     const message = 'All content-preserving finalizers finished';
     return { type, status: 'False', reason: 'ContentHasNoFinalizers', message };
   }
-  const list = sorted(finalizers, (name, count) => `${name} in ${count} resource instances`);
+  const list = formatCounts(finalizers, (name, count) => `${name} in ${count} resource instances`);
   const message = `Some content in the namespace has finalizers remaining: ${list}`;
   return { type, status: 'True', reason: 'SomeFinalizersRemain', message };
 }

@@ -150,8 +150,8 @@ const listOf = (address: string | undefined): readonly string[] => (address === 
 function proxyNodesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {
   const labelled = nodes.filter(({ hasEdgeLabel }) => hasEdgeLabel);
   const edges = labelled.length > 0 ? labelled : nodes;
-  const well = edges.filter(({ state, hasEdgeProblem }) => state === 'ready' && !hasEdgeProblem);
-  return new Set((well.length > 0 ? well : edges).map(({ name }) => name));
+  const healthy = edges.filter(({ state, hasEdgeProblem }) => state === 'ready' && !hasEdgeProblem);
+  return new Set((healthy.length > 0 ? healthy : edges).map(({ name }) => name));
 }
 
 const noAddressMessage = ({ wanted }: PooledService): string =>

@@ -49,7 +49,8 @@ export async function reconcileService(
   // A Service created without a cluster IP cannot get one later, so a change of type recreates it.
   if (!wanted || found.isPooled !== (wanted.spec.type === 'LoadBalancer'))
     await unlessGone(client.delete('services', key, { preconditions: { uid } }));
-  else if (!bears(found, wanted)) await unlessGone(client.update('services', key, uid, (now) => changed(now, wanted)));
+  else if (!hasDesiredMetadata(found, wanted))
+    await unlessGone(client.update('services', key, uid, (now) => withDesiredFields(now, wanted)));
 }
 
 async function create(client: ResourceClient, wanted: GatewayService): Promise<void> {
@@ -58,12 +59,15 @@ async function create(client: ResourceClient, wanted: GatewayService): Promise<v
   });
 }
 
-const bears = ({ metadata }: OwnedService, { metadata: wanted }: GatewayService): boolean =>
+const hasDesiredMetadata = ({ metadata }: OwnedService, { metadata: wanted }: GatewayService): boolean =>
   (['labels', 'annotations'] as const).every((field) =>
     Object.entries(wanted[field]).every(([name, value]) => metadata[field]?.[name] === value),
   );
 
-const changed = (now: KubeObject, { metadata: { labels, annotations }, spec }: GatewayService): KubeObject => ({
+const withDesiredFields = (
+  now: KubeObject,
+  { metadata: { labels, annotations }, spec }: GatewayService,
+): KubeObject => ({
   ...now,
   metadata: { ...now.metadata, labels, annotations },
   spec: { ...now['spec'], ...spec },

@@ -169,13 +169,13 @@ export class GatewayStatuses {
     await this.#makeClass(client);
     const { classes: own, gateways: all, routes: kinds, grants, labels, services, secrets, nodes } = this.views;
     const setsOf = this.views.sets.flatMap((view) =>
-      Array.from(view.all(), ([key, one]) => ({ type: view.type, key, ...one })),
+      Array.from(view.all(), ([key, entry]) => ({ type: view.type, key, ...entry })),
     );
     const policiesOf = this.views.policies.flatMap((view) =>
-      Array.from(view.all(), ([key, one]) => ({ type: view.type, key, ...one })),
+      Array.from(view.all(), ([key, entry]) => ({ type: view.type, key, ...entry })),
     );
     const routesOf = kinds.flatMap((view) =>
-      Array.from(view.all(), ([key, one]) => ({ type: view.type, key, ...one, name: `${one.item.kind}/${key}` })),
+      Array.from(view.all(), ([key, entry]) => ({ type: view.type, key, ...entry, name: `${entry.item.kind}/${key}` })),
     );
     const serving = Array.from(nodes.all(), ([, node]) => node);
     const ours = [...all.all()].filter(([, { item }]) => own.get(item.className) !== undefined);
@@ -211,12 +211,12 @@ export class GatewayStatuses {
       const addresses = gatewayIP && announcer ? [gatewayIP] : gatewayIP ? [] : servedAt(serving, homesOf(item));
       const isOpen = addresses.length > 0 && listeners.every(({ holder, misplaced }) => !holder && !misplaced);
       let accepted = 0;
-      for (const { type, key: name, object: one } of setsOf) {
+      for (const { type, key: name, object: listenerSet } of setsOf) {
         const set = plan.sets.get(name);
         if (set?.gateway !== key) continue;
         const seenThere = listeners.filter(({ owner }) => owner === `ListenerSet/${name}`);
         if (isSetAccepted(set, seenThere)) accepted += 1;
-        await this.#writeStatus(client, type, name, one, (status: GatewayStatus | undefined, stamp) =>
+        await this.#writeStatus(client, type, name, listenerSet, (status: GatewayStatus | undefined, stamp) =>
           listenerSetStatus(set, seenThere, isOpen, status, stamp),
         );
       }
@@ -239,7 +239,7 @@ export class GatewayStatuses {
         policyStatus(plan.policies.get(key)!, status, stamp),
       );
     // Services are written last, because webhooks and quotas may reject them.
-    for (const [key, one] of wanted) await this.#reconcileService(client, key, one);
+    for (const [key, service] of wanted) await this.#reconcileService(client, key, service);
     const [rejection] = this.#rejections;
     if (rejection) throw rejection;
   }
@@ -252,7 +252,7 @@ export class GatewayStatuses {
     next: (before: Status, stamp: { generation: number; now: string }) => unknown,
   ): Promise<void> {
     const stamp = { generation: metadata.generation ?? 1, now: formatTime(this.context.clock.now()) };
-    const isEmpty = (one: unknown) => deepEqual(one, { parents: [] }) || deepEqual(one, { ancestors: [] });
+    const isEmpty = (value: unknown) => deepEqual(value, { parents: [] }) || deepEqual(value, { ancestors: [] });
     const wanted = next(status as Status, stamp);
     if (deepEqual(wanted, status) || (status === undefined && isEmpty(wanted))) return;
     const updated = client.updateStatus<KubeObject>(type, key, metadata.uid, (now) =>

@@ -34,7 +34,7 @@ export class GatewayWarnings {
       taken.flatMap(({ listener, place, why }) => (ids.has(listener) ? [`node ${name}: ${place}: ${why}`] : [])),
     );
     const problems = nodes.flatMap(({ name, problem }) => (problem ? [`node ${name}: ${problem}`] : []));
-    const isAtNodes = listeners.some((one) => isServed(one) && one.address === undefined);
+    const isAtNodes = listeners.some((listener) => isServed(listener) && listener.address === undefined);
     for (const text of ports.slice(0, NODES_MAX)) this.warn(gateway, 'PortUnavailable', text);
     for (const text of isAtNodes ? problems.slice(0, NODES_MAX) : []) this.warn(gateway, 'Unserved', text);
   }

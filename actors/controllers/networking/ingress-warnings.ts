@@ -46,7 +46,7 @@ export class IngressWarnings {
       secrets: this.secrets,
       ports: { http: 80, https: 443 },
     });
-    const all = [...notes, ...unserved(ingresses, classes, nodes)];
+    const all = [...notes, ...unservedWarnings(ingresses, classes, nodes)];
     const before = this.#recorded;
     this.#recorded = new Map();
     for (const { key, reason, message } of all) {
@@ -64,7 +64,7 @@ export class IngressWarnings {
 }
 
 /** If no node serves Ingresses, returns a warning with the nodes' problems for each Ingress. */
-function unserved(ingresses: View<ObservedIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>) {
+function unservedWarnings(ingresses: View<ObservedIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>) {
   const all = Array.from(nodes.all(), ([, node]) => node);
   const problems = all.flatMap(({ name, problem }) => (problem ? [`node ${name}: ${problem}`] : []));
   if (problems.length === 0 || all.some(({ serves }) => serves.length > 0)) return [];

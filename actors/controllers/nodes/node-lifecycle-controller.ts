@@ -164,9 +164,9 @@ export class NodeLifecycleController implements Controller {
     await inBatches(ready, async ({ key, uid, namespace, name }) => {
       const change = (pod: Pod): Pod['status'] | undefined => {
         const old = pod.status?.conditions as unknown as readonly Condition[];
-        const was = old?.find(({ type }) => type === 'Ready');
-        if (was?.status !== 'True') return undefined;
-        const conditions = setCondition(old, { ...was, status: 'False', lastTransitionTime: now }, now);
+        const previous = old?.find(({ type }) => type === 'Ready');
+        if (previous?.status !== 'True') return undefined;
+        const conditions = setCondition(old, { ...previous, status: 'False', lastTransitionTime: now }, now);
         return { ...pod.status, conditions } as unknown as Pod['status'];
       };
       if (await unlessGone(client.updateStatus<Pod>('pods', key, uid, change))) {

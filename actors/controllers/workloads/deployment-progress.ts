@@ -60,9 +60,9 @@ export function progressConditions(
   const wasComplete =
     count(status, 'replicas') === count(status, 'updatedReplicas') && current?.reason === 'NewReplicaSetAvailable';
   if (wasComplete) return conditions;
-  const who = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
+  const subjectText = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
   const setProgressing = (truth: ConditionStatus, reason: string, message: string) =>
-    deploymentCondition('Progressing', truth, reason, `${who} ${message}`, nowMs);
+    deploymentCondition('Progressing', truth, reason, `${subjectText} ${message}`, nowMs);
   if (isComplete(deployment, status)) {
     return replaceCondition(
       conditions,

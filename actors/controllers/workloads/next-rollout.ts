@@ -36,16 +36,16 @@ export interface RolloutPlan {
 export function nextRollout(input: RolloutInput): RolloutPlan {
   const rollout = new Rollout(input);
   const { deployment } = input;
-  if (deployment.metadata.deletionTimestamp !== undefined) return counted(rollout);
+  if (deployment.metadata.deletionTimestamp !== undefined) return planStatusOnly(rollout);
   notePause(rollout);
   if (deployment.spec?.paused === true || isScaling(rollout)) {
     scaleInProportion(rollout);
     if (deployment.spec?.paused === true) forgetHistory(rollout);
-    return counted(rollout);
+    return planStatusOnly(rollout);
   }
   if (isRollingUpdate(deployment)) rollForward(rollout);
   else recreate(rollout);
-  return progressed(rollout);
+  return planProgress(rollout);
 }
 
 /** Paused time must not count against the progress deadline. */
@@ -76,12 +76,12 @@ function recreate(rollout: Rollout): void {
 }
 
 /** Updates the status without evaluating progress, for a Deployment that is paused, scaling or terminating. */
-function counted(rollout: Rollout): RolloutPlan {
+function planStatusOnly(rollout: Rollout): RolloutPlan {
   const { deployment, all, newSet, conditions, nowMs } = rollout;
   return planOf(rollout, countStatus(deployment, all, newSet, conditions, nowMs));
 }
 
-function progressed(rollout: Rollout): RolloutPlan {
+function planProgress(rollout: Rollout): RolloutPlan {
   const { deployment, all, newSet, conditions, nowMs } = rollout;
   const status = countStatus(deployment, all, newSet, conditions, nowMs);
   const progress = progressConditions(deployment, status, newSet, nowMs);

@@ -26,13 +26,13 @@ export function writeObjects(client: ResourceClient, writes: readonly ObjectWrit
   return inBatches(writes, (write) => {
     if ('create' in write) return client.create(write.type, write.create);
     if ('replace' in write) return client.replace(write.type, write.replace);
-    if ('patch' in write) return patched(client, write);
+    if ('patch' in write) return applyPatch(client, write);
     const { metadata } = write.remove;
     return unlessGone(client.delete(write.type, keyOfObject(write.remove), { preconditions: { uid: metadata.uid } }));
   });
 }
 
-function patched(client: ResourceClient, write: Extract<ObjectWrite, { patch: unknown }>): Promise<boolean> {
+function applyPatch(client: ResourceClient, write: Extract<ObjectWrite, { patch: unknown }>): Promise<boolean> {
   const { type, patch, by, resourceVersion } = write;
   const preconditions = { uid: patch.uid, ...(resourceVersion !== undefined && { resourceVersion }) };
   const made = client.patch(type, patch.key, { patchType: 'strategic', patch: by, target: '', preconditions });

@@ -111,7 +111,7 @@ export async function ownedBy<T extends Ownable>(
 ): Promise<readonly T[] | undefined> {
   const { owned, adopt, release } = ownershipOf(claimant, candidates);
   if (adopt.length === 0 && release.length === 0) return owned;
-  if (adopt.length > 0) await assertLiving(client, claimant);
+  if (adopt.length > 0) await assertOwnerAlive(client, claimant);
   const reference = controllerRef(claimant.object);
   const { finalizer } = claimant;
   const adopted = { ownerReferences: [reference], ...(finalizer && { finalizers: [finalizer] }) };
@@ -127,7 +127,7 @@ export async function ownedBy<T extends Ownable>(
 }
 
 /** Verifies with a fenced read that the owner still exists with the same UID and is not terminating. */
-async function assertLiving(
+async function assertOwnerAlive(
   client: ResourceClient,
   { type, object }: Pick<Claimant, 'type' | 'object'>,
 ): Promise<void> {

@@ -114,8 +114,8 @@ export class PodControl {
     }
   }
 
-  #recordEvent(owner: KubeObject, does: 'create' | 'delete', pod: string, error?: unknown): void {
-    const { type, reason, message } = this.words(owner, does, pod, error === undefined ? undefined : messageOf(error));
+  #recordEvent(owner: KubeObject, verb: 'create' | 'delete', pod: string, error?: unknown): void {
+    const { type, reason, message } = this.words(owner, verb, pod, error === undefined ? undefined : messageOf(error));
     this.events.record(owner, type, reason, message);
   }
 }

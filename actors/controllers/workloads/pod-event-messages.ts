@@ -9,12 +9,12 @@ export interface EventText {
 }
 
 /** `error` is the message if the operation failed. */
-export type PodEventMessages = (owner: KubeObject, does: 'create' | 'delete', pod: string, error?: string) => EventText;
+export type PodEventMessages = (owner: KubeObject, verb: 'create' | 'delete', pod: string, error?: string) => EventText;
 
 /** The default messages, used by most kinds. */
-export const defaultPodEventMessages: PodEventMessages = (_owner, does, pod, error) => {
+export const defaultPodEventMessages: PodEventMessages = (_owner, verb, pod, error) => {
   const [reason, done, failed] =
-    does === 'create' ? ['Create', 'Created pod', 'Error creating'] : ['Delete', 'Deleted pod', 'Error deleting'];
+    verb === 'create' ? ['Create', 'Created pod', 'Error creating'] : ['Delete', 'Deleted pod', 'Error deleting'];
   return error === undefined
     ? { type: 'Normal', reason: `Successful${reason}`, message: `${done}: ${pod}` }
     : { type: 'Warning', reason: `Failed${reason}`, message: `${failed}: ${error}` };

@@ -22,15 +22,15 @@ const alwaysWritten: Readonly<Record<string, Json>> = {
 
 /** `template` must be in its stored form. */
 export function revisionData(template: PodTemplateSpec): Json {
-  return { spec: { template: asGoWrites({ ...template, $patch: 'replace' }) } };
+  return { spec: { template: toGoJsonValue({ ...template, $patch: 'replace' }) } };
 }
 
-function asGoWrites(value: unknown, field = ''): unknown {
-  if (Array.isArray(value)) return value.map((item) => asGoWrites(item, field));
+function toGoJsonValue(value: unknown, field = ''): unknown {
+  if (Array.isArray(value)) return value.map((item) => toGoJsonValue(item, field));
   if (typeof value !== 'object' || value === null) return value;
   const fields = Object.entries({ ...alwaysWritten[field], ...value });
   const sorted = fields.sort(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(sorted.map(([name, inner]) => [name, asGoWrites(inner, name)]));
+  return Object.fromEntries(sorted.map(([name, inner]) => [name, toGoJsonValue(inner, name)]));
 }
 
 export function templateOf({ data }: Pick<ControllerRevision, 'data'>): PodTemplateSpec {
@@ -43,10 +43,10 @@ export function templateOf({ data }: Pick<ControllerRevision, 'data'>): PodTempl
  * revision, which would restart all pods.
  */
 export function areTemplatesEquivalent(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
-  return deepEqual(revisionData(defaulted(a)), revisionData(defaulted(b)));
+  return deepEqual(revisionData(withDefaults(a)), revisionData(withDefaults(b)));
 }
 
-function defaulted(template: PodTemplateSpec): PodTemplateSpec {
+function withDefaults(template: PodTemplateSpec): PodTemplateSpec {
   const copy = cloneJson(template);
   defaultPodTemplate(copy);
   return copy;

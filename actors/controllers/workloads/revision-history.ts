@@ -68,10 +68,12 @@ export function historyOf(owner: Revised, known: KnownRevisions, rules: HistoryR
   const revisions = [...known.owned].sort((a, b) => a.revision - b.revision);
   const newest = revisions.at(-1);
   const found = revisionOf(owner.spec.template, revisions);
-  const duplicates = revisions.filter((one) => rules.merges && one !== found && deepEqual(one.data, found?.data));
-  const others = revisions.filter((one) => one !== found && !duplicates.includes(one));
+  const duplicates = revisions.filter(
+    (candidate) => rules.merges && candidate !== found && deepEqual(candidate.data, found?.data),
+  );
+  const others = revisions.filter((candidate) => candidate !== found && !duplicates.includes(candidate));
   const removals = obsolete(owner, others, known, rules);
-  if (!found) return { ...created(owner, (newest?.revision ?? 0) + 1, known, rules), duplicates, removals };
+  if (!found) return { ...newRevision(owner, (newest?.revision ?? 0) + 1, known, rules), duplicates, removals };
   const { name, labels } = found.metadata;
   // A manually created revision may lack the hash label that distinguishes pods.
   const hash = labels?.[rules.hashLabel] ?? name;
@@ -96,7 +98,7 @@ function revisionOf(template: PodTemplateSpec, revisions: readonly ControllerRev
   return same ?? (newest && areTemplatesEquivalent(templateOf(newest), template) ? newest : undefined);
 }
 
-function created(owner: Revised, revision: number, { isTaken }: KnownRevisions, { hashLabel }: HistoryRules) {
+function newRevision(owner: Revised, revision: number, { isTaken }: KnownRevisions, { hashLabel }: HistoryRules) {
   const { template } = owner.spec;
   const { name, namespace, annotations } = owner.metadata;
   let { collisionCount } = owner.status ?? {};

@@ -42,13 +42,13 @@ export function shrinkOldSets(rollout: Rollout): boolean {
   return unhealthy + healthy > 0;
 }
 
-/** Scales old sets down by at most `most` in total, oldest first, and each by at most `by(set)`. */
-function shrink(rollout: Rollout, most: number, by: (set: ReplicaSet) => number): number {
+/** Scales old sets down by at most `max` in total, oldest first, and each by at most `by(set)`. */
+function shrink(rollout: Rollout, max: number, by: (set: ReplicaSet) => number): number {
   let removed = 0;
   for (const set of rollout.old) {
-    if (removed >= most) break;
+    if (removed >= max) break;
     const size = replicasOf(set);
-    const count = size === 0 ? 0 : Math.min(most - removed, Math.min(size, by(set)));
+    const count = size === 0 ? 0 : Math.min(max - removed, Math.min(size, by(set)));
     if (count <= 0) continue;
     rollout.scale(set, size - count);
     removed += count;

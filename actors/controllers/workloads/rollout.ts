@@ -80,7 +80,7 @@ export class Rollout {
   }
 
   get #nextRevision(): bigint {
-    return this.#old.map(revisionOf).reduce((highest, one) => (one > highest ? one : highest), 0n) + 1n;
+    return this.#old.map(revisionOf).reduce((highest, revision) => (revision > highest ? revision : highest), 0n) + 1n;
   }
 
   #refreshNewSet(set: ReplicaSet): void {

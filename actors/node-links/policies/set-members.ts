@@ -23,10 +23,10 @@ export class SetMembers {
 
   /** Returns the changes since the last `settle`. */
   changes(): { readonly added: readonly string[]; readonly gone: readonly string[] } {
-    const different = [...this.#before].filter(([element, was]) => was !== this.#counts.has(element));
+    const different = [...this.#before].filter(([element, wasPresent]) => wasPresent !== this.#counts.has(element));
     return {
-      added: different.filter(([, was]) => !was).map(([element]) => element),
-      gone: different.filter(([, was]) => was).map(([element]) => element),
+      added: different.filter(([, wasPresent]) => !wasPresent).map(([element]) => element),
+      gone: different.filter(([, wasPresent]) => wasPresent).map(([element]) => element),
     };
   }
 

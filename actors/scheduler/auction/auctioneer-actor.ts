@@ -168,7 +168,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
 
   #startPreemptor(): Promise<Preemptor> {
     const callbacks: PreemptorCallbacks = {
-      requestVictims: (sought, pods) => this.#rounds.requestVictims(sought, pods),
+      requestVictims: (request, pods) => this.#rounds.requestVictims(request, pods),
       unschedulable: (pod, decline, preemptionMessage, keepsNomination) =>
         this.#statusWriter.unschedulable(pod, decline, preemptionMessage, keepsNomination),
       nominated: (pod, decline, node) => this.#statusWriter.nominated(pod, decline, node),
@@ -353,7 +353,8 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     await this.#pools.waitForAssignments();
     if (group) return this.#groups.auction(group);
     let isDecided = false;
-    for (const alike of this.#cluster.groupEquivalent(pods)) if (await this.#auctionEquivalent(alike)) isDecided = true;
+    for (const equivalent of this.#cluster.groupEquivalent(pods))
+      if (await this.#auctionEquivalent(equivalent)) isDecided = true;
     return isDecided;
   }
 

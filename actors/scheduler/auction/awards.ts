@@ -43,7 +43,7 @@ export class Awards {
    */
   send(all: readonly Placement[]): void {
     for (const won of Map.groupBy(all, ({ pool }) => pool).values()) {
-      for (const alike of Map.groupBy(won, ({ pod }) => pod.request).values()) void this.#sendToBidder(alike);
+      for (const equivalent of Map.groupBy(won, ({ pod }) => pod.request).values()) void this.#sendToBidder(equivalent);
     }
   }
 

@@ -51,7 +51,7 @@ export async function callForBids(
   const count = others.length === 0 ? call.count : Math.min(call.count, nodesOf(first));
   const received: PoolBid[] = [];
   const ask = (some: readonly Pool[]) =>
-    askPools(
+    queryPools(
       manager,
       received,
       some,
@@ -94,7 +94,7 @@ const nodesOf = (pools: readonly Pool[]): number =>
     1,
   );
 
-async function askPools(
+async function queryPools(
   manager: PoolManager,
   poolBids: PoolBid[],
   pools: readonly Pool[],

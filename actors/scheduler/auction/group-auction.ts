@@ -39,8 +39,8 @@ export class GroupAuction {
     const declined: Round[] = [];
     let isSilent = false;
     for (const equal of Map.groupBy(present, ({ request }) => request).values()) {
-      for (const alike of this.dependencies.cluster.groupEquivalent(equal)) {
-        let round = await this.dependencies.rounds.run(alike, won);
+      for (const equivalent of this.dependencies.cluster.groupEquivalent(equal)) {
+        let round = await this.dependencies.rounds.run(equivalent, won);
         won.push(...round.won);
         while (round.won.length > 0 && round.rest.length > 0 && !round.decline) {
           round = await this.dependencies.rounds.run(round.rest, won);

@@ -71,8 +71,8 @@ export class Pools {
     return half;
   }
 
-  #merge(one: Pool, other: Pool): void {
-    const [from, to] = one.nodes.size <= other.nodes.size ? [one, other] : [other, one];
+  #merge(pool: Pool, other: Pool): void {
+    const [from, to] = pool.nodes.size <= other.nodes.size ? [pool, other] : [other, pool];
     for (const node of from.nodes) this.#move(node, from, to);
   }
 

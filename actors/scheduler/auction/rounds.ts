@@ -49,9 +49,9 @@ export class Rounds {
 
   /**
    * Makes one call for bids and chooses the winners. Their placements are counted immediately, before any bidder
-   * receives the award. `besides` lists placements of other pods that no bidder knows about yet.
+   * receives the award. `placed` lists placements of other pods that no bidder knows about yet.
    */
-  async run(requested: readonly UnboundPod[], besides: readonly Placement[] = []): Promise<Round> {
+  async run(requested: readonly UnboundPod[], placed: readonly Placement[] = []): Promise<Round> {
     const first = requested.find(({ uid }) => this.dependencies.pending.isReady(uid));
     if (!first) return NOTHING_DONE;
     for (const pod of requested) if (pod.nominatedNode) this.dependencies.cluster.release(pod);
@@ -59,7 +59,7 @@ export class Rounds {
     const rejection = this.dependencies.cluster.volumes.preFilter(first, profile);
     if (rejection) return this.#refused(requested, rejection);
     const random = () => this.dependencies.self.random.next();
-    const call = this.#callFor(first, requested, besides);
+    const call = this.#callFor(first, requested, placed);
     const rules = this.dependencies.cluster.rulesFor(first, profile);
     const results = await callForBids(
       this.dependencies.pools,
@@ -113,10 +113,10 @@ export class Rounds {
     });
   }
 
-  #callFor({ request, priority }: UnboundPod, pods: readonly UnboundPod[], besides: readonly Placement[] = []): Call {
+  #callFor({ request, priority }: UnboundPod, pods: readonly UnboundPod[], placed: readonly Placement[] = []): Call {
     const imageSpread = this.dependencies.images.of(request.images);
     const nominees = pods.flatMap(({ uid, nominatedNode }) => (nominatedNode ? [uid] : []));
-    const placements = besides.map(({ pod, node }) => ({ uid: pod.uid, node, request: pod.request }));
+    const placements = placed.map(({ pod, node }) => ({ uid: pod.uid, node, request: pod.request }));
     return {
       request,
       priority,
@@ -132,11 +132,11 @@ export class Rounds {
    * Requests preemption offers. Pools with a node nominated for one of the pods are queried first, since that node may
    * just have become free.
    */
-  requestVictims(sought: VictimsRequest, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]> {
-    const profile = this.dependencies.configuration.profiles.get(sought.request.profile)!;
+  requestVictims(request: VictimsRequest, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]> {
+    const profile = this.dependencies.configuration.profiles.get(request.request.profile)!;
     const rules = this.dependencies.cluster.rulesFor(pods[0]!, profile);
     const nominatedPools = new Set(pods.map(({ nominatedNode = '' }) => this.dependencies.pools.of(nominatedNode)));
-    const call = { ...sought, podsRevision: this.dependencies.unbound.revision };
+    const call = { ...request, podsRevision: this.dependencies.unbound.revision };
     const rulesOf = (pool: Pool) => rules && this.dependencies.cluster.forPool(rules, pool);
     return callForVictims(this.dependencies.pools, call, rulesOf, (pool) =>
       nominatedPools.has(pool) ? -1 : this.dependencies.self.random.next(),

@@ -23,14 +23,14 @@ export async function callForVictims(
   const served = manager.all.filter((pool) => pool.nodes.size > 0 && manager.isAssigned(pool));
   const ranked = served.map((pool) => ({ pool, at: rank(pool) })).sort((a, b) => a.at - b.at);
   const pools = ranked.map(({ pool }) => pool);
-  const ask = (some: readonly Pool[]) => askPools(manager, some, call, rulesOf);
+  const ask = (some: readonly Pool[]) => queryPools(manager, some, call, rulesOf);
   const answers = await ask(pools.slice(0, POOLS_QUERIED_FIRST));
-  const good = answers.flatMap(({ offers }) => offers.filter(({ price }) => price.violations === 0));
-  if (good.length < call.count) answers.push(...(await ask(pools.slice(POOLS_QUERIED_FIRST))));
+  const usable = answers.flatMap(({ offers }) => offers.filter(({ price }) => price.violations === 0));
+  if (usable.length < call.count) answers.push(...(await ask(pools.slice(POOLS_QUERIED_FIRST))));
   return answers;
 }
 
-async function askPools(
+async function queryPools(
   manager: PoolManager,
   pools: readonly Pool[],
   call: VictimCall,

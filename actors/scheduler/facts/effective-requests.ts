@@ -67,9 +67,9 @@ function effectiveRequests(
 ): Requests | undefined {
   const requested = (resources?.requests ?? {}) as Requests;
   let counted: Record<string, string> | undefined;
-  for (const had of [reported.allocatedResources, reported.resources?.requests]) {
-    for (const name in had) {
-      const amount = had[name]!;
+  for (const amounts of [reported.allocatedResources, reported.resources?.requests]) {
+    for (const name in amounts) {
+      const amount = amounts[name]!;
       const known = (counted ?? requested)[name];
       if (amount === known) continue;
       const isFirst = infeasible && counted?.[name] === undefined;

@@ -15,7 +15,7 @@ export interface NodeImages {
 const noImages: NodeImages = { ids: new Uint32Array(0), bytes: new Float32Array(0) };
 
 /** Appends `:latest` to a name without a tag or digest, to match how nodes list images. */
-function normalized(name: string): string {
+function normalizeImageName(name: string): string {
   return name.lastIndexOf(':') <= name.lastIndexOf('/') ? `${name}:latest` : name;
 }
 
@@ -27,7 +27,8 @@ function imageId(name: string): number {
 }
 
 /** Returns the IDs of images named as in a container spec. */
-export const imageIds = (names: readonly string[]): readonly number[] => names.map((name) => imageId(normalized(name)));
+export const imageIds = (names: readonly string[]): readonly number[] =>
+  names.map((name) => imageId(normalizeImageName(name)));
 
 type Listed = NonNullable<NonNullable<Node['status']>['images']>;
 
@@ -37,11 +38,11 @@ const cache = new WeakMap<object, NodeImages>();
 export function nodeImages(listed: Listed | undefined): NodeImages {
   if (!listed?.length) return noImages;
   let images = cache.get(listed);
-  if (!images) cache.set(listed, (images = packed(listed)));
+  if (!images) cache.set(listed, (images = packImages(listed)));
   return images;
 }
 
-function packed(listed: Listed): NodeImages {
+function packImages(listed: Listed): NodeImages {
   const sizes = new Map<number, number>();
   for (const { names, sizeBytes } of listed) for (const name of names ?? []) sizes.set(imageId(name), sizeBytes ?? 0);
   const ids = Uint32Array.from(sizes.keys()).sort();

@@ -46,13 +46,13 @@ export type VictimChoice =
 
 const NONE: VictimChoice = { kind: 'none' };
 
-const started = ({ startTime }: Occupant): string => startTime ?? '~'; // Not started yet: sorts last.
+const startTimeOf = ({ startTime }: Occupant): string => startTime ?? '~'; // Not started yet: sorts last.
 
 /** Sorts by descending priority, then by earliest start. */
 function byImportance(a: Occupant, b: Occupant): number {
   if (a.priority !== b.priority) return b.priority - a.priority;
-  const [one, other] = [started(a), started(b)];
-  return one < other ? -1 : one > other ? 1 : 0;
+  const [first, other] = [startTimeOf(a), startTimeOf(b)];
+  return first < other ? -1 : first > other ? 1 : 0;
 }
 
 /**

@@ -24,7 +24,7 @@ export type VictimsRequest = Pick<
 /** Operations that the auctioneer provides. */
 export interface PreemptorCallbacks {
   /** Requests preemption offers from the bidders. */
-  requestVictims(sought: VictimsRequest, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]>;
+  requestVictims(request: VictimsRequest, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]>;
   /** Writes why the pod is unschedulable. Clears its nominated node unless `keepsNomination` is set. */
   unschedulable(pod: UnboundPod, decline: Decline, preemptionMessage: string, keepsNomination: boolean): void;
   /** Writes the pod's nominated node. Returns the revision, or undefined if the write failed. */
@@ -135,8 +135,8 @@ export class Preemptor {
     const { request, identity, priority } = first;
     const nominees = pods.flatMap(({ uid, nominatedNode }) => (nominatedNode ? [uid] : []));
     const leaving = this.#evictions.inFlight();
-    const sought = { request, identity, priority, count: pods.length, nominees, leaving };
-    const answers = await this.callbacks.requestVictims(sought, pods);
+    const victimsRequest = { request, identity, priority, count: pods.length, nominees, leaving };
+    const answers = await this.callbacks.requestVictims(victimsRequest, pods);
     const offers = cheapest(answers, pods.length);
     const { nodes, outcomes } = outcomesOf(answers);
     const preemptionMessage = answers.length > 0 ? formatOutcomes(nodes, outcomes) : withoutVictims(decline);

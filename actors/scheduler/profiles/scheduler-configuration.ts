@@ -72,13 +72,13 @@ function readBackoff(
   fields: Fields,
 ): Pick<SchedulerConfiguration, 'podInitialBackoffMs' | 'podMaxBackoffMs'> {
   const initial = reader.wholeNumber(fields['podInitialBackoffSeconds'], 'podInitialBackoffSeconds', 1);
-  const most = reader.wholeNumber(fields['podMaxBackoffSeconds'], 'podMaxBackoffSeconds', 10);
+  const maxBackoffSeconds = reader.wholeNumber(fields['podMaxBackoffSeconds'], 'podMaxBackoffSeconds', 10);
   if (initial <= 0) reader.reject(invalid('podInitialBackoffSeconds', initial, 'must be greater than 0'));
-  if (most < initial) {
+  if (maxBackoffSeconds < initial) {
     const reason = 'must be greater than or equal to PodInitialBackoffSeconds';
-    reader.reject(invalid('podMaxBackoffSeconds', most, reason));
+    reader.reject(invalid('podMaxBackoffSeconds', maxBackoffSeconds, reason));
   }
-  return { podInitialBackoffMs: initial * 1000, podMaxBackoffMs: most * 1000 };
+  return { podInitialBackoffMs: initial * 1000, podMaxBackoffMs: maxBackoffSeconds * 1000 };
 }
 
 function readPercentage(reader: FieldReader, fields: Fields, path: string, fallback: number): number {

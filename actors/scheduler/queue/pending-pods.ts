@@ -367,8 +367,11 @@ const sizeOf = ({ request }: UnboundPod) => request.scoredCpuMillis / 1000 + req
 
 /** Sorts by priority, then by age. Creation timestamps have whole seconds; within one, the largest pod goes first. */
 function byUrgency(a: Urgency, b: Urgency): number {
-  const [one, other] = [a.pods[0]!, b.pods[0]!];
+  const [first, other] = [a.pods[0]!, b.pods[0]!];
   return (
-    other.priority - one.priority || one.createdMs - other.createdMs || sizeOf(other) - sizeOf(one) || a.order - b.order
+    other.priority - first.priority ||
+    first.createdMs - other.createdMs ||
+    sizeOf(other) - sizeOf(first) ||
+    a.order - b.order
   );
 }

@@ -15,21 +15,21 @@ export function balancedAllocation(resources: readonly string[]): AllocationScor
   if (isPair) return pairScore;
   return (node, use, request) =>
     resources.some((name) => requested(request, name) > 0)
-      ? changed(deviation(resources, node, use, request, 0), deviation(resources, node, use, request, 1))
+      ? scoreChange(deviation(resources, node, use, request, 0), deviation(resources, node, use, request, 1))
       : 0;
 }
 
-const changed = (before: number, after: number): number => 75 + 50 * (before - after);
+const scoreChange = (before: number, after: number): number => 75 + 50 * (before - after);
 
 /** Fast path for the default resources, CPU and memory. */
 function pairScore(node: NodeFacts, use: ScoredUse, request: PodRequest): number {
   const { cpuMillis, memoryBytes } = request;
   if (cpuMillis === 0 && memoryBytes === 0) return 0;
-  if (node.cpuMillis === 0 || node.memoryBytes === 0) return changed(0, 0);
+  if (node.cpuMillis === 0 || node.memoryBytes === 0) return scoreChange(0, 0);
   const before = fraction(use.cpuMillis, node.cpuMillis) - fraction(use.memoryBytes, node.memoryBytes);
   const after =
     fraction(use.cpuMillis + cpuMillis, node.cpuMillis) - fraction(use.memoryBytes + memoryBytes, node.memoryBytes);
-  return changed(Math.abs(before) / 2, Math.abs(after) / 2);
+  return scoreChange(Math.abs(before) / 2, Math.abs(after) / 2);
 }
 
 /** Returns the standard deviation of the utilization of the node's resources, with (`pods` = 1) or without the pod. */

@@ -55,7 +55,7 @@ export const podImages = (names: readonly string[], spread: readonly number[] | 
 export function imageLocality(images: NodeImages, { ids, spread }: PodImages): number {
   let sum = 0;
   for (let i = 0; i < ids.length; i++) if (spread[i]! > 0) sum += bytesOf(images, ids[i]!) * spread[i]!;
-  const most = BYTES_MAX_PER_IMAGE * ids.length;
+  const max = BYTES_MAX_PER_IMAGE * ids.length;
   if (sum <= BYTES_MIN) return 0;
-  return sum >= most ? 100 : (100 * (sum - BYTES_MIN)) / (most - BYTES_MIN);
+  return sum >= max ? 100 : (100 * (sum - BYTES_MIN)) / (max - BYTES_MIN);
 }

@@ -38,7 +38,12 @@ const count = (tally: DomainTally, countsItself: boolean, keys: Keys): LiveCount
 });
 
 /** Builds the counts for required affinity. A pod counts only if it matches all terms. */
-function required(locations: PodLocations, terms: readonly PodTerm[], self: PodIdentity, keys: Keys): LiveCount[] {
+function requiredCounts(
+  locations: PodLocations,
+  terms: readonly PodTerm[],
+  self: PodIdentity,
+  keys: Keys,
+): LiveCount[] {
   if (terms.length === 0) return [];
   const pods = locations.selected(terms, false);
   const matchesSelf = locations.matchesAll(terms, self);
@@ -84,12 +89,12 @@ function pointsPerKey(
     const domains = new Set(group.flatMap(({ tally }) => [...tally.domains.keys()]));
     const values = [...domains].map((domain) => of(group, domain));
     if (!locations.coversAllNodes(key, domains.size)) values.push(0);
-    let [least, most] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+    let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
     for (const value of values) {
-      least = Math.min(least, value);
-      most = Math.max(most, value);
+      min = Math.min(min, value);
+      max = Math.max(max, value);
     }
-    range += Math.max(most - least, Math.abs(step(group)));
+    range += Math.max(max - min, Math.abs(step(group)));
   }
   if (range === 0) return [];
   const slope = (weight * 100) / range;
@@ -138,7 +143,7 @@ export function liveAffinity(
   if (!podAffinity && !podAntiAffinity && matching.length === 0) return NONE;
   const self = request.self ?? pod.identity;
   const filters = profile.filters.includes(NAME);
-  const affinity = filters ? required(locations, podAffinity?.required ?? [], self, keys) : [];
+  const affinity = filters ? requiredCounts(locations, podAffinity?.required ?? [], self, keys) : [];
   const antiAffinity = (filters ? (podAntiAffinity?.required ?? []) : []).map((term) =>
     count(locations.selected([term], false).perDomain(term.topologyKey), locations.matchesAll([term], self), keys),
   );

@@ -26,7 +26,7 @@ interface Counting {
 /**
  * Builds a tally per constraint. Excludes nodes that lack a topology key or fail the node affinity or taints policy.
  */
-function counting(locations: PodLocations, pod: IncomingPod, constraints: readonly SpreadConstraint[]): Counting[] {
+function buildTallies(locations: PodLocations, pod: IncomingPod, constraints: readonly SpreadConstraint[]): Counting[] {
   const { request } = pod;
   const identity = (request.spread && request.self) ?? pod.identity;
   const keys = constraints.map(({ topologyKey }) => topologyKey);
@@ -67,17 +67,17 @@ function liveSkew({ constraint, tally, self }: Counting, keys: Keys): LiveSkew {
 function spreadPoints(all: readonly Counting[], weight: number, keys: Keys): LivePoints[] {
   const logs = all.map(({ tally }) => Math.log(tally.domains.size + 2));
   const total = (pods: (counting: Counting) => number) =>
-    all.reduce((sum, one, i) => sum + logs[i]! * pods(one) + one.constraint.maxSkew - 1, 0);
-  const least = total(({ tally }) => (tally.domains.size > 0 ? tally.least() : 0));
+    all.reduce((sum, entry, i) => sum + logs[i]! * pods(entry) + entry.constraint.maxSkew - 1, 0);
+  const min = total(({ tally }) => (tally.domains.size > 0 ? tally.least() : 0));
   const offset = total(() => 0);
-  const most = Math.max(
+  const max = Math.max(
     total(({ tally }) => tally.most()),
     total(({ self }) => self),
     1,
   );
-  const base = (weight * 100 * (most + least - offset)) / most / all.length;
+  const base = (weight * 100 * (max + min - offset)) / max / all.length;
   return all.map(({ constraint, tally, self }, i) => {
-    const slope = (-weight * 100 * logs[i]!) / most;
+    const slope = (-weight * 100 * logs[i]!) / max;
     return {
       key: keys.index(constraint.topologyKey),
       isSpread: true,
@@ -100,7 +100,7 @@ export function liveSpread(
   const hard = filters.includes(NAME) ? spread.filter(({ isHard }) => isHard) : [];
   const soft = weight > 0 ? spread.filter(({ isHard }) => !isHard) : [];
   return {
-    skews: counting(locations, pod, hard).map((one) => liveSkew(one, keys)),
-    points: soft.length > 0 ? spreadPoints(counting(locations, pod, soft), weight, keys) : [],
+    skews: buildTallies(locations, pod, hard).map((entry) => liveSkew(entry, keys)),
+    points: soft.length > 0 ? spreadPoints(buildTallies(locations, pod, soft), weight, keys) : [],
   };
 }

@@ -12,7 +12,7 @@ import type { View } from '../../../runtime/views/view.js';
 import type { StorageViews } from './storage-facts.js';
 import type { VolumeChoice } from './volume-binding.js';
 
-const annotated = (object: KubeObject, name: string, value: string): KubeObject => ({
+const withAnnotation = (object: KubeObject, name: string, value: string): KubeObject => ({
   ...object,
   metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, [name]: value } },
 });
@@ -26,7 +26,7 @@ export async function bindVolume(
 ): Promise<void> {
   if (!volume) {
     if (claim.selectedNode === node) return;
-    const selected = (object: KubeObject) => annotated(object, SELECTED_NODE, node);
+    const selected = (object: KubeObject) => withAnnotation(object, SELECTED_NODE, node);
     await waitUntilObserved(claims, await client.update('persistentvolumeclaims', claim.key, claim.uid, selected));
   } else if (!volume.claim?.uid) {
     const claimed = (object: KubeObject) => claimedBy(object, claim);
@@ -50,7 +50,7 @@ function claimedBy(volume: KubeObject, { key, name, uid }: VolumeChoice['claim']
     ...volume,
     spec: { ...spec, claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid } },
   };
-  return claimRef ? owned : annotated(owned, BOUND_BY_CONTROLLER, 'yes');
+  return claimRef ? owned : withAnnotation(owned, BOUND_BY_CONTROLLER, 'yes');
 }
 
 export async function waitUntilObserved(

@@ -69,9 +69,9 @@ export class FittingVolumes {
 
   /** Returns the smallest volume that the node can access and whose name is not in `taken`. */
   best(node: LabeledNode, taken: ReadonlySet<string>): VolumeFacts | undefined {
-    const isGood = (volume: VolumeFacts) => !taken.has(volume.name) && isReachable(volume.terms, node);
-    const own = this.#byHost.get(node.labels[HOSTNAME] ?? '')?.find(isGood);
-    const other = this.#others.find(isGood);
+    const isUsable = (volume: VolumeFacts) => !taken.has(volume.name) && isReachable(volume.terms, node);
+    const own = this.#byHost.get(node.labels[HOSTNAME] ?? '')?.find(isUsable);
+    const other = this.#others.find(isUsable);
     return own && other ? (own.bytes <= other.bytes ? own : other) : (own ?? other);
   }
 }

@@ -16,22 +16,24 @@ function addsImages({ operation, object, oldObject }: AdmissionRequest): boolean
   return containersIn(specOf(object)).some(([, { image }]) => !before.has(image));
 }
 
-const pulling = <C extends object>(containers: readonly C[]): C[] =>
+const withAlwaysPull = <C extends object>(containers: readonly C[]): C[] =>
   containers.map((container) => ({ ...container, imagePullPolicy: ALWAYS }));
 
 function alwaysPulled({ initContainers, containers = [], ephemeralContainers, volumes }: Partial<PodSpec>) {
   return {
-    containers: pulling(containers),
-    ...(initContainers && { initContainers: pulling(initContainers) }),
-    ...(ephemeralContainers && { ephemeralContainers: pulling(ephemeralContainers) }),
+    containers: withAlwaysPull(containers),
+    ...(initContainers && { initContainers: withAlwaysPull(initContainers) }),
+    ...(ephemeralContainers && { ephemeralContainers: withAlwaysPull(ephemeralContainers) }),
     ...(volumes?.some(({ image }) => image) && {
-      volumes: volumes.map((one) => (one.image ? { ...one, image: { ...one.image, pullPolicy: ALWAYS } } : one)),
+      volumes: volumes.map((volume) =>
+        volume.image ? { ...volume, image: { ...volume.image, pullPolicy: ALWAYS } } : volume,
+      ),
     }),
   };
 }
 
 /** Returns the paths and values of all pull policies other than Always. */
-function others(spec: Partial<PodSpec>): readonly (readonly [path: string, policy: string | undefined])[] {
+function otherPullPolicies(spec: Partial<PodSpec>): readonly (readonly [path: string, policy: string | undefined])[] {
   const containers = containersIn(spec).map(
     ([path, { imagePullPolicy }]) => [`${path}.imagePullPolicy`, imagePullPolicy] as const,
   );
@@ -45,11 +47,11 @@ export const alwaysPullImages: AdmissionPlugin = {
   name: 'AlwaysPullImages',
   looksAt: isPodWrite,
   change: (request) =>
-    addsImages(request) && others(specOf(request.object)).length > 0
+    addsImages(request) && otherPullPolicies(specOf(request.object)).length > 0
       ? withSpec(request, alwaysPulled(specOf(request.object)))
       : undefined,
   check(request) {
-    const [first] = addsImages(request) ? others(specOf(request.object)) : [];
+    const [first] = addsImages(request) ? otherPullPolicies(specOf(request.object)) : [];
     if (!first) return;
     const { field, message } = notSupported(first[0], first[1] ?? '', [ALWAYS]);
     const name = request.object?.metadata.name ?? '';

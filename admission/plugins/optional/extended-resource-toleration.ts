@@ -9,8 +9,8 @@ function devicesIn({ containers = [], initContainers = [] }: Partial<PodSpec>): 
   return [...new Set(names.filter(isExtendedResource))].sort();
 }
 
-const isSame = (key: string) => (one: Toleration) =>
-  one.key === key && one.operator === 'Exists' && one.effect === 'NoSchedule' && !one.value;
+const isSame = (key: string) => (toleration: Toleration) =>
+  toleration.key === key && toleration.operator === 'Exists' && toleration.effect === 'NoSchedule' && !toleration.value;
 
 export const extendedResourceToleration: AdmissionPlugin = {
   name: 'ExtendedResourceToleration',

@@ -27,8 +27,8 @@ function imagesOf({ spec }: Pod, subresource: string): readonly { readonly image
 
 function specOf({ object, subresource }: AdmissionRequest & { readonly object: KubeObject }) {
   const { annotations = {}, namespace } = object.metadata;
-  const meant = Object.entries(annotations).filter(([key]) => key.includes('.image-policy.k8s.io/'));
-  return { containers: imagesOf(object as Pod, subresource), annotations: Object.fromEntries(meant), namespace };
+  const matching = Object.entries(annotations).filter(([key]) => key.includes('.image-policy.k8s.io/'));
+  return { containers: imagesOf(object as Pod, subresource), annotations: Object.fromEntries(matching), namespace };
 }
 
 /** Throws if the response is malformed. */

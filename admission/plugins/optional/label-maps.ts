@@ -6,7 +6,7 @@ import { labelValue, qualifiedName } from '../../../schemas/meta/names.js';
 /** Throws StatusError. */
 export function parseLabels(text: string): Labels {
   if (text === '') return {};
-  const pairs = text.split(',').map((one) => one.split('=').map((part) => part.trim()));
+  const pairs = text.split(',').map((pair) => pair.split('=').map((part) => part.trim()));
   for (const [key = '', value, more] of pairs) {
     const reason =
       value === undefined || more !== undefined ? [`[${key}]`] : [...qualifiedName(key), ...labelValue(value)];

@@ -27,7 +27,7 @@ function newlyBlocked({ object, oldObject }: AdmissionRequest): readonly Owner[]
   return ownersOf(object).filter(({ uid, blockOwnerDeletion }) => blockOwnerDeletion && !before.has(uid));
 }
 
-const finalizing = (group: string, resource: string, name: string, namespace?: string): Asked => ({
+const finalizerAttributes = (group: string, resource: string, name: string, namespace?: string): Asked => ({
   verb: 'update',
   group,
   version: '*',
@@ -57,11 +57,11 @@ export function ownerReferencesPermissionEnforcement(
         deny(request, `cannot set an ownerRef on a resource you can't delete: ${describeDecision(answer)}`);
     }
     const blocked = newlyBlocked(request);
-    if (blocked.length === 0 || (await isAllowed(finalizing('*', '*', '*'))).allowed) return;
+    if (blocked.length === 0 || (await isAllowed(finalizerAttributes('*', '*', '*'))).allowed) return;
     for (const owner of blocked) {
       const { group, plural, namespaced } = kindOf(owner, request);
       const answer = await isAllowed(
-        finalizing(group, plural, owner.name, namespaced ? nameAndNamespace.namespace : undefined),
+        finalizerAttributes(group, plural, owner.name, namespaced ? nameAndNamespace.namespace : undefined),
       );
       if (answer.allowed) continue;
       const reason =
@@ -71,7 +71,7 @@ export function ownerReferencesPermissionEnforcement(
   }
 
   function kindOf({ apiVersion, kind }: Owner, request: AdmissionRequest): KindDefinition {
-    const found = kinds.kinds.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
+    const found = kinds.kinds.find((definition) => definition.kind === kind && apiVersionOf(definition) === apiVersion);
     if (found) return found;
     const reason = `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}`;
     return deny(request, `${reason}: no matches for kind "${kind}" in version "${apiVersion}"`);

@@ -39,9 +39,9 @@ export function podTolerationRestriction(known: ObjectLookup, rules: TolerationR
     const own = annotatedTolerations(namespace, 'tolerationsWhitelist');
     const allowed = own ?? rules.whitelist;
     if (allowed.length === 0 || areAllCovered(specOf(object).tolerations ?? [], allowed)) return;
-    const whose = own ? 'namespace' : 'cluster';
+    const scope = own ? 'namespace' : 'cluster';
     throw configError(
-      `pod tolerations (possibly merged with namespace default tolerations) conflict with its ${whose} whitelist`,
+      `pod tolerations (possibly merged with namespace default tolerations) conflict with its ${scope} whitelist`,
     );
   }
 

@@ -20,12 +20,12 @@ function covers(wide: Toleration, narrow: Toleration): boolean {
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
   const all = [...first, ...second];
   const merged: Toleration[] = [];
-  for (const [i, one] of all.entries()) {
-    const isLater = (other: Toleration) => !deepEqual(other, one) && covers(other, one);
-    if (!merged.some((other) => covers(other, one)) && !all.slice(i + 1).some(isLater)) merged.push(one);
+  for (const [i, toleration] of all.entries()) {
+    const isLater = (other: Toleration) => !deepEqual(other, toleration) && covers(other, toleration);
+    if (!merged.some((other) => covers(other, toleration)) && !all.slice(i + 1).some(isLater)) merged.push(toleration);
   }
   return merged;
 }
 
 export const areAllCovered = (tolerations: readonly Toleration[], by: readonly Toleration[]): boolean =>
-  tolerations.every((one) => by.some((other) => covers(other, one)));
+  tolerations.every((toleration) => by.some((other) => covers(other, toleration)));

@@ -90,7 +90,7 @@ function typeRow(type: string, slots: number, shards: readonly OwnedShard[], isP
 /** Lists bidders, auctioneers, node-links and controllers, sorted by restarts and then by queue length. */
 function activeActorLines(shards: readonly OwnedShard[]): string[] {
   const live = shards
-    .flatMap(({ host, epoch, living: here }) => here.map((one) => ({ ...one, host, epoch })))
+    .flatMap(({ host, epoch, living: here }) => here.map((actor) => ({ ...actor, host, epoch })))
     .sort((a, b) => b.restarts - a.restarts || b.waiting - a.waiting || (a.address < b.address ? -1 : 1));
   if (live.length === 0) return [];
   const rows = live.slice(0, activeShownMax).map(activeActorRow);
@@ -128,8 +128,8 @@ function shardsOf(reports: readonly HostReport[]): OwnedShard[] {
 
 function range(numbers: readonly number[]): string {
   if (numbers.length === 0) return '<none>';
-  const [least, most] = [Math.min(...numbers), Math.max(...numbers)];
-  return least === most ? String(least) : `${least}–${most}`;
+  const [min, max] = [Math.min(...numbers), Math.max(...numbers)];
+  return min === max ? String(min) : `${min}–${max}`;
 }
 
 function ageText(ms: number): string {

@@ -81,8 +81,8 @@ export class Operator {
     budgetMs = defaultTimeoutMs,
   ): Promise<T[]> {
     const replies = await this.bus.gather(subject, this.#newAsk(method, message, budgetMs), expect);
-    const answers = replies.flatMap((one) => (one.kind === 'answer' ? [one.answer as T] : []));
-    const refused = replies.find((one) => one.kind === 'refusal');
+    const answers = replies.flatMap((reply) => (reply.kind === 'answer' ? [reply.answer as T] : []));
+    const refused = replies.find((reply) => reply.kind === 'refusal');
     if (answers.length === 0 && refused?.kind === 'refusal' && refused.error instanceof StatusError)
       throw refused.error;
     return answers;

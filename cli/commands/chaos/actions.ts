@@ -43,10 +43,10 @@ export function parseAction(line: string): Action {
       `${quoted(line)}: write ${effects.includes(verb) ? `${verb} SUBJECT` : `${verb} WHAT SELECTOR`}`,
     );
   if (verb === 'kill') return parseKill(rest[0]!, rest[1]!);
-  if (verb === 'pause') return parsePause(rest[0]!, rest[1]!, required(flags, 'for', line));
+  if (verb === 'pause') return parsePause(rest[0]!, rest[1]!, requireFlag(flags, 'for', line));
   return parseBusFault(verb as BusEffect, rest[0]!, {
     rate: flags.get('rate') ?? '1',
-    for: required(flags, 'for', line),
+    for: requireFlag(flags, 'for', line),
     by: flags.get('by'),
   });
 }
@@ -102,7 +102,7 @@ function split(line: string): { words: string[]; flags: Map<string, string> } {
   return { words, flags };
 }
 
-function required(flags: ReadonlyMap<string, string>, flag: string, line: string): string {
+function requireFlag(flags: ReadonlyMap<string, string>, flag: string, line: string): string {
   const value = flags.get(flag);
   if (!value) throw new ChaosError(`${quoted(line)}: --${flag} is missing, e.g. --${flag} 10s`);
   return value;

@@ -39,8 +39,8 @@ export function leaseCheck(record: ShardChecker, faultedHosts: ReadonlySet<strin
 export async function writeCheck(load: ChaosLoad, client: Pick<ClusterClient, 'get'>, where: string): Promise<Check> {
   const list = await client.get<{ items: { metadata: { name: string }; data?: { value?: string } }[] }>(where);
   const found = new Map(list.items.map(({ metadata, data }) => [metadata.name, data?.value]));
-  const wrong = [...load.known].flatMap(([name, known]) => checkObject(name, known, found.get(name)));
-  return check('writes', wrong, `${load.known.size} objects read back`);
+  const failures = [...load.known].flatMap(([name, known]) => checkObject(name, known, found.get(name)));
+  return check('writes', failures, `${load.known.size} objects read back`);
 }
 
 export function checkObject(

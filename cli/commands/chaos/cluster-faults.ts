@@ -98,11 +98,11 @@ export class ClusterFaults {
     const done = await Promise.all(
       agents.map((node) => this.#relay<ChaosResult>(node, method, message).catch(() => undefined)),
     );
-    return done.filter((one) => one !== undefined);
+    return done.filter((result) => result !== undefined);
   }
 
   async #sendToProcess(role: 'host' | 'gateway', select: string, method: string, message: unknown): Promise<Outcome> {
-    const available = (await this.processes()).filter((one) => one.role === role).map(({ name }) => name);
+    const available = (await this.processes()).filter((target) => target.role === role).map(({ name }) => name);
     const name = pick(available, select, role, this.random);
     if (essentialRoles.includes(role) && available.length < 2)
       throw new ChaosError(`skipped ${role} ${name}: it is the last ${role} that accepts fault injection`);
@@ -129,7 +129,7 @@ export class ClusterFaults {
     const live = reports.flatMap(({ types }) => types.flatMap(({ shards }) => shards.flatMap((shard) => shard.living)));
     const address = isGlob(select)
       ? pick(
-          live.map((one) => one.address),
+          live.map((actor) => actor.address),
           select,
           'running actor',
           this.random,
@@ -154,7 +154,7 @@ export class ClusterFaults {
         this.#request<ChaosResult>(chaosProcessSubject(`host_${name}`), method, message).catch(() => undefined),
       ),
     );
-    const lines = done.flatMap((one) => (one?.isDone ? [one.what] : []));
+    const lines = done.flatMap((outcome) => (outcome?.isDone ? [outcome.what] : []));
     if (lines.length === 0) throw new ChaosError(`no host that accepts fault injection owns ${what}`);
     return lines;
   }

@@ -41,8 +41,8 @@ const defaults = { calm: '30s', writesPerSecond: 20 } as const;
 
 /** Parses a YAML plan. Throws a one-line ChaosError for the first problem. */
 export function parsePlan(text: Uint8Array | string): Plan {
-  const plan = mapping(parsed(text), 'the plan', ['seed', 'for', 'calm', 'load', 'steps', 'rates']);
-  const load = mapping(plan['load'] ?? {}, 'load', ['writesPerSecond']);
+  const plan = readMapping(parseYaml(text), 'the plan', ['seed', 'for', 'calm', 'load', 'steps', 'rates']);
+  const load = readMapping(plan['load'] ?? {}, 'load', ['writesPerSecond']);
   const steps = list(plan['steps'], 'steps').map((step, i) => parseStep(step, `steps[${i}]`));
   const rates = list(plan['rates'], 'rates').map((rate, i) => parseRate(rate, `rates[${i}]`));
   if (steps.length + rates.length === 0) throw new ChaosError('the plan is empty: add steps, rates or both');
@@ -79,7 +79,7 @@ export function buildSchedule({ forMs, steps, rates }: Plan, random: SeededRando
 }
 
 function parseStep(value: unknown, where: string): Step {
-  const step = mapping(value, where, ['after', 'do']);
+  const step = readMapping(value, where, ['after', 'do']);
   return {
     afterMs: duration(step['after'] ?? '0s', `${where}.after`, limits.forMsMax),
     action: action(step['do'], where),
@@ -87,7 +87,7 @@ function parseStep(value: unknown, where: string): Step {
 }
 
 function parseRate(value: unknown, where: string): Rate {
-  const rate = mapping(value, where, ['every', 'do']);
+  const rate = readMapping(value, where, ['every', 'do']);
   const everyMs = duration(rate['every'], `${where}.every`, limits.forMsMax);
   if (everyMs < 100) throw new ChaosError(`${where}.every must be at least 100ms`);
   return { everyMs, action: action(rate['do'], where) };
@@ -104,15 +104,15 @@ function duration(value: unknown, where: string, mostMs: number): number {
   return ms;
 }
 
-function number(value: unknown, where: string, most: number): number {
+function number(value: unknown, where: string, max: number): number {
   if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
     throw new ChaosError(`${where} must be a number without quotes: ${value}`);
-  if (typeof value !== 'number' || !(value >= 0 && value <= most))
-    throw new ChaosError(`${where} must be a number from 0 to ${most}`);
+  if (typeof value !== 'number' || !(value >= 0 && value <= max))
+    throw new ChaosError(`${where} must be a number from 0 to ${max}`);
   return value;
 }
 
-function mapping(value: unknown, where: string, fields: readonly string[]): Readonly<Record<string, unknown>> {
+function readMapping(value: unknown, where: string, fields: readonly string[]): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new ChaosError(`${where} must be a mapping with the fields ${fields.join(', ')}`);
   const unknown = Object.keys(value).find((field) => !fields.includes(field));
@@ -126,7 +126,7 @@ function list(value: unknown, where: string): readonly unknown[] {
   return value;
 }
 
-function parsed(text: Uint8Array | string): unknown {
+function parseYaml(text: Uint8Array | string): unknown {
   return within('the plan is not valid YAML', () => readSettings(text));
 }
 

@@ -166,8 +166,8 @@ class ChaosRun {
   #markRecovered(sampledMs: number): void {
     const nowMs = performance.now();
     const [over, left] = [[] as Recovering[], [] as Recovering[]];
-    for (const one of this.#recovering)
-      (one.fromMs <= sampledMs && (this.#load?.wasAckedSince(one.fromMs) ?? true) ? over : left).push(one);
+    for (const entry of this.#recovering)
+      (entry.fromMs <= sampledMs && (this.#load?.wasAckedSince(entry.fromMs) ?? true) ? over : left).push(entry);
     this.#recovering = left;
     for (const { index, fromMs } of over) {
       const fault = this.#done[index]!;
@@ -185,7 +185,7 @@ class ChaosRun {
         this.progress.say(`failed to stop some faults, which will expire on their own: ${error.message}`),
       );
     const nowMs = performance.now();
-    this.#recovering = this.#recovering.map((one) => ({ ...one, fromMs: Math.min(one.fromMs, nowMs) }));
+    this.#recovering = this.#recovering.map((entry) => ({ ...entry, fromMs: Math.min(entry.fromMs, nowMs) }));
     const asleepMs = this.#pausedUntilMs - this.#sinceStart();
     if (asleepMs > 0) {
       this.progress.say(`Waiting ${Math.ceil(asleepMs / 1_000)} s for paused processes to resume.`);

@@ -18,7 +18,7 @@ function matches(select: string, name: string): boolean {
 }
 
 function shown(names: readonly string[]): string {
-  const most = 10;
-  const more = names.length > most ? ` and ${names.length - most} more` : '';
-  return `${[...names].sort().slice(0, most).join(', ')}${more}`;
+  const max = 10;
+  const more = names.length > max ? ` and ${names.length - max} more` : '';
+  return `${[...names].sort().slice(0, max).join(', ')}${more}`;
 }

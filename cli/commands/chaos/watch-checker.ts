@@ -52,7 +52,7 @@ export class WatchChecker {
   missing(acknowledged: readonly Acknowledged[]): string[] {
     const isSeen = ({ kind, name, resourceVersion }: Acknowledged) =>
       kind === 'delete' ? this.#deletes.has(name) : this.#puts.has(resourceVersion!);
-    return acknowledged.filter((one) => !isSeen(one)).map(({ kind, name }) => `${kind} of ${name}`);
+    return acknowledged.filter((write) => !isSeen(write)).map(({ kind, name }) => `${kind} of ${name}`);
   }
 
   /** Records one watch event and checks its order. */
@@ -97,4 +97,4 @@ export class WatchChecker {
   }
 }
 
-const isNewer = (one: string, other: string): boolean => BigInt(one || 0) > BigInt(other || 0);
+const isNewer = (version: string, other: string): boolean => BigInt(version || 0) > BigInt(other || 0);

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { displayPath, shellWord } from '../../../server/process/command-line.js';
 import { bad, type Finding, ok } from './finding.js';
 
-const others = 0o077;
+const groupAndOtherBits = 0o077;
 
 /** Returns undefined if the file does not exist, or on Windows, which has no file modes. */
 export function modeFinding(about: string, file: string): Finding | undefined {
@@ -11,7 +11,7 @@ export function modeFinding(about: string, file: string): Finding | undefined {
   if (!stat || process.platform === 'win32') return undefined;
   const mode = stat.mode & 0o777;
   const shown = displayPath(file);
-  if ((mode & others) === 0) return ok(about, `only the owner can read ${shown}`);
+  if ((mode & groupAndOtherBits) === 0) return ok(about, `only the owner can read ${shown}`);
   const closed = (stat.isDirectory() ? 0o700 : 0o600).toString(8);
   return bad(
     about,

@@ -33,8 +33,8 @@ function findingsOf(server: Server, urls: string): Finding[] {
 function authenticationFinding({ name, flag }: Server, hasUser: boolean, isRemote: boolean): Finding {
   const about = `${name}: rights`;
   if (hasUser) return ok(about, `${flag} specifies a user`);
-  const who = isRemote ? 'anyone who can reach the server' : 'every user of this machine';
-  const message = `${flag} specifies no user, so unless key files are used, ${who} can read and modify the whole cluster`;
+  const subjectText = isRemote ? 'anyone who can reach the server' : 'every user of this machine';
+  const message = `${flag} specifies no user, so unless key files are used, ${subjectText} can read and modify the whole cluster`;
   return (isRemote ? bad : warn)(about, message, 'see troupe rights --help and docs/install/manual.md');
 }
 

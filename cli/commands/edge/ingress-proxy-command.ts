@@ -4,23 +4,23 @@ import { examples } from '../../../server/process/command-line.js';
 import { withKubeconfigFlags, asDefaultSubcommand } from '../network/network-command.js';
 
 export function addIngressProxy(program: Command): void {
-  const edge = program
+  const command = program
     .command('edge')
     .alias('ingress-proxy')
     .description('Inspect the ingress proxy: routes, request log and URL traces')
     .helpCommand(false);
-  asDefaultSubcommand(withKubeconfigFlags(edge.command('show', { isDefault: true })))
+  asDefaultSubcommand(withKubeconfigFlags(command.command('show', { isDefault: true })))
     .description('List hosts, paths, backend pods, certificates with their expiry, and a URL to open')
     .option('--node <name>', 'Node to query (default: the first that runs the proxy)')
     .addHelpText('after', examples('edge', ['', '--node a']))
     .action(async (options) => (await import('./main.js')).showIngressProxy(options));
-  withKubeconfigFlags(edge.command('log').alias('logs'))
+  withKubeconfigFlags(command.command('log').alias('logs'))
     .description('Print the most recent requests that a node served')
     .option('--node <name>', 'Node to query (default: the first that runs the proxy)')
     .option('--tail <lines>', 'Number of requests to print', '100')
     .addHelpText('after', examples('edge', ['log', 'log --tail 1000']))
     .action(async (options) => (await import('./main.js')).showIngressLog(options));
-  withKubeconfigFlags(edge.command('trace'))
+  withKubeconfigFlags(command.command('trace'))
     .description('Show which rule matches a URL, where it is routed, and how to fix a broken route')
     .argument('<url>', 'URL to trace, e.g. http://web.example/api')
     .option('--node <name>', 'Node to query (default: the first that runs the proxy)')

@@ -1,13 +1,13 @@
 /** Formats resource quantities for display. */
 import { quantityOfBytes, quantityOfMilli } from '../../../schemas/meta/quantity.js';
 
-const counted = new Set(['pods']);
+const countedResources = new Set(['pods']);
 
 /** `amount` is in millicores for CPU, and in base units for other resources. */
 export function amountText(resource: string, amount: number): string {
   if (resource === 'cpu') return quantityOfMilli(amount);
   const isBytes = resource === 'memory' || resource === 'ephemeral-storage' || resource.startsWith('hugepages-');
-  return isBytes && !counted.has(resource) ? bytesText(amount) : String(amount);
+  return isBytes && !countedResources.has(resource) ? bytesText(amount) : String(amount);
 }
 
 const steps = [

@@ -63,10 +63,10 @@ function blockersOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem)
 /** Groups nodes by their hurdles. Sorts by the fewest required changes, then by the most nodes affected. */
 function obstaclesOf(nodePods: readonly NodePods[], blockersAt: (node: NodeItem) => Hurdle[]): Obstacle[] {
   const groups = Map.groupBy(nodePods, ({ node }) => JSON.stringify(blockersAt(node)));
-  const obstacles = [...groups.values()].map((alike) => ({
-    hurdles: blockersAt(alike[0]!.node),
-    nodes: alike.length,
-    names: namesOf(alike),
+  const obstacles = [...groups.values()].map((equivalent) => ({
+    hurdles: blockersAt(equivalent[0]!.node),
+    nodes: equivalent.length,
+    names: namesOf(equivalent),
   }));
   return obstacles.sort((a, b) => a.hurdles.length - b.hurdles.length || b.nodes - a.nodes);
 }

@@ -35,9 +35,9 @@ export function daemonLines(shown: DaemonPlacement): string[] {
 const someOf = (names: readonly string[]): string =>
   `${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''}`;
 
-const shortened = <T extends { readonly names: readonly string[] }>(one: T): T => ({
-  ...one,
-  names: one.names.slice(0, NAMES_MAX),
+const shortened = <T extends { readonly names: readonly string[] }>(group: T): T => ({
+  ...group,
+  names: group.names.slice(0, NAMES_MAX),
 });
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]) => indented(columnsOf([head, ...rows]));

@@ -36,9 +36,9 @@ const DAEMON_SETS = ['daemonset', 'daemonsets', 'ds', 'daemonsets.apps', 'daemon
 function targetOf(text: string): { readonly type: 'pod' | 'daemonset'; readonly name: string } {
   const [type = '', name, ...more] = text.split('/');
   if (name === undefined) return { type: 'pod', name: text };
-  const isOne = name !== '' && more.length === 0;
-  if (isOne && PODS.includes(type)) return { type: 'pod', name };
-  if (isOne && DAEMON_SETS.includes(type)) return { type: 'daemonset', name };
+  const isSingle = name !== '' && more.length === 0;
+  if (isSingle && PODS.includes(type)) return { type: 'pod', name };
+  if (isSingle && DAEMON_SETS.includes(type)) return { type: 'daemonset', name };
   throw new Error(`${JSON.stringify(text)} is not a pod name: use NAME or daemonset/NAME, and -n for the namespace`);
 }
 

@@ -55,27 +55,27 @@ function statusText({ standing, node, message, schedulerName, profiles, held }: 
 }
 
 function lastAuctionLines({ at, pods, pools, asked, awarded, node }: PastAuction): string[] {
-  const alike = pods === 1 ? 'for this pod only' : `for ${pods} identical pods, ${awarded} of which were placed`;
+  const scopeText = pods === 1 ? 'for this pod only' : `for ${pods} identical pods, ${awarded} of which were placed`;
   const outcome = node ? `this pod was assigned to ${node}` : 'no node accepted this pod';
   return [
-    `Auction at ${at}, ${alike}: ${asked.length} of ${counted(pools, 'pool')} queried, ${outcome}.`,
+    `Auction at ${at}, ${scopeText}: ${asked.length} of ${pluralize(pools, 'pool')} queried, ${outcome}.`,
     ...poolLines(asked, 'PLACES', 'BEST (NODE ALONE)'),
   ];
 }
 
 function dryRunLines(shown: Shown, now: HypotheticalAuction): string[] {
   const { nodes, silentNodes, fitting, pools } = now;
-  const silent = silentNodes > 0 ? `, and ${counted(silentNodes, 'other')} cannot be queried now` : '';
+  const silent = silentNodes > 0 ? `, and ${pluralize(silentNodes, 'other')} cannot be queried now` : '';
   const without = shown.standing === 'bound' ? ', as if the pod were not scheduled' : '';
   return [
-    `Auction now${without}: ${counted(nodes, 'node')} in ${counted(pools.length, 'pool')}, ${fitting || 'none'} would accept it${silent}.`,
+    `Auction now${without}: ${pluralize(nodes, 'node')} in ${pluralize(pools.length, 'pool')}, ${fitting || 'none'} would accept it${silent}.`,
     ...(pools.length > 1 || silentNodes > 0 ? [...poolLines(pools, 'FIT'), ''] : []),
     ...scoreLines(shown, now),
     ...declineLines(now),
   ];
 }
 
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
+const pluralize = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
 
 /** Lists the pools that did not answer first, then the others by their best score. */
 function poolLines(pools: readonly PoolResponse[], offers: string, best = 'BEST'): string[] {
@@ -85,7 +85,7 @@ function poolLines(pools: readonly PoolResponse[], offers: string, best = 'BEST'
   const more = pools.length - rows.length;
   return indented([
     ...columnsOf([['POOL', 'NODES', offers, best, 'DECLINED'], ...rows]),
-    ...(more > 0 ? [`… and ${counted(more, 'more pool')}; use -o json to see all`] : []),
+    ...(more > 0 ? [`… and ${pluralize(more, 'more pool')}; use -o json to see all`] : []),
   ]);
 }
 

@@ -15,11 +15,11 @@ function remedyText({ hurdles, lacking = {}, nodes }: Obstacle): string {
   const lacks = hurdles.filter(({ kind }) => kind === 'resource');
   const room = lacks.map(({ what }) => `${amountText(what, lacking[what] ?? 0)} more ${what}`);
   const nearest = room.length > 0 && nodes > 1 ? ' (on the first node; the others may need more)' : '';
-  const others = hurdles.filter(({ kind }) => kind !== 'resource').map(wordsOf);
+  const others = hurdles.filter(({ kind }) => kind !== 'resource').map(describeBlocker);
   return [...others, ...(room.length > 0 ? [`${room.join(', ')}${nearest}`] : [])].join(' + ');
 }
 
-function wordsOf({ kind, what }: Hurdle): string {
+function describeBlocker({ kind, what }: Hurdle): string {
   switch (kind) {
     case 'cordon':
       return 'uncordoned';

@@ -35,9 +35,9 @@ export async function remove(session: Session, args: readonly string[], options:
   if (refs.length === 0) process.stderr.write('No resources found\n');
   const uids = new Map<ObjectRef, string | undefined>();
   let failed = 0;
-  for (const one of refs) {
+  for (const ref of refs) {
     try {
-      uids.set(one, await removeOne(session, one, options));
+      uids.set(ref, await removeOne(session, ref, options));
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       if (options.ignoreNotFound && error.status.code === 404) continue;

@@ -81,7 +81,7 @@ function linesOf(container: Container, state: ContainerStatus | undefined): stri
     [
       'Environment',
       (env as { name: string; value?: string }[] | undefined)?.map(
-        (one) => `${one.name}${one.value === undefined ? ' (by reference)' : `=${one.value}`}`,
+        (variable) => `${variable.name}${variable.value === undefined ? ' (by reference)' : `=${variable.value}`}`,
       ),
     ],
     [

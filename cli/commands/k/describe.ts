@@ -97,12 +97,12 @@ function headLines({ kind, apiVersion, metadata }: ApiObject): string[] {
     ['Deleted', metadata.deletionTimestamp],
     ['Controlled By', owner && `${owner.kind}/${owner.name}`],
     ['Labels', metadata.labels],
-    ['Annotations', shortened(metadata.annotations)],
+    ['Annotations', shortenAnnotations(metadata.annotations)],
   ];
   return facts.filter(([, value]) => value !== undefined).flatMap(([name, value]) => fieldLines(name, value));
 }
 
-function shortened(annotations: ApiObject['metadata']['annotations']): Record<string, string> | undefined {
+function shortenAnnotations(annotations: ApiObject['metadata']['annotations']): Record<string, string> | undefined {
   if (!annotations) return undefined;
   return Object.fromEntries(
     Object.entries(annotations).filter(([name]) => name !== 'kubectl.kubernetes.io/last-applied-configuration'),

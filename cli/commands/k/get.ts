@@ -64,8 +64,10 @@ async function printObjects(session: Session, targets: readonly Target[], option
       found.push(...(answer.items ? answer.items.map((item) => ({ ...item, apiVersion, kind })) : [answer]));
     }
   }
-  const isOne = found.length === 1 && targets.every(({ names }) => names.length > 0);
-  const whole = isOne ? found[0] : { apiVersion: 'v1', kind: 'List', metadata: { resourceVersion: '' }, items: found };
+  const isSingle = found.length === 1 && targets.every(({ names }) => names.length > 0);
+  const whole = isSingle
+    ? found[0]
+    : { apiVersion: 'v1', kind: 'List', metadata: { resourceVersion: '' }, items: found };
   if (options.output === 'name')
     for (const object of found)
       session.say(shownName(session.types.ofObject(object.apiVersion, object.kind), object.metadata.name));

@@ -31,14 +31,14 @@ function pathsOf(file: string): string[] {
 }
 
 function objectsIn(bytes: Uint8Array, file: string): ApiObject[] {
-  return parsed(bytes, file).flatMap(({ value, duplicates }) => {
+  return parseManifest(bytes, file).flatMap(({ value, duplicates }) => {
     // For a duplicate key the last value wins, as in kubectl, which prints no warning.
     for (const duplicate of duplicates) process.stderr.write(`Warning: ${file}: ${duplicate}\n`);
-    return unpacked(value, file);
+    return unpackItems(value, file);
   });
 }
 
-function parsed(bytes: Uint8Array, file: string) {
+function parseManifest(bytes: Uint8Array, file: string) {
   try {
     return readDocuments(bytes);
   } catch (error) {
@@ -47,7 +47,7 @@ function parsed(bytes: Uint8Array, file: string) {
 }
 
 /** Returns an object, or the items of a list. Items of a typed list such as ConfigMapList may omit their kind. */
-function unpacked(value: unknown, file: string): ApiObject[] {
+function unpackItems(value: unknown, file: string): ApiObject[] {
   if (!isJsonObject(value) || !isName(value['kind']) || !isName(value['apiVersion']))
     throw new Error(`error: ${file}: each object needs apiVersion and kind`);
   const { apiVersion, kind, items } = value;
@@ -55,7 +55,7 @@ function unpacked(value: unknown, file: string): ApiObject[] {
   const itemKind = kind.replace(/List$/, '');
   return items.flatMap((item: unknown) => {
     const isTyped = !isJsonObject(item) || itemKind === '' || item['kind'] || item['apiVersion'];
-    return unpacked(isTyped ? item : { apiVersion, kind: itemKind, ...item }, file);
+    return unpackItems(isTyped ? item : { apiVersion, kind: itemKind, ...item }, file);
   });
 }
 

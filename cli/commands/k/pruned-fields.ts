@@ -23,16 +23,16 @@ export function fieldsToPrune(live: ApiObject, next: ApiObject, definition: Kind
   const last = lastApplied(live);
   if (!definition) {
     // As in client-side apply, lists in custom resources are atomic: a changed list is replaced entirely.
-    const { changed, removed } = last ? changesBetween(last, next, UNKNOWN_VALUE) : nothing;
+    const { changed, removed } = last ? changesBetween(last, next, UNKNOWN_VALUE) : noChanges;
     return { dropped: union(changed, removed), excluded: EMPTY };
   }
   const values = valuesOf(definition);
-  const { removed } = last ? changesBetween(last, next, values) : nothing;
+  const { removed } = last ? changesBetween(last, next, values) : noChanges;
   const excluded = excludedFrom(live, next, values, patchSchemaOf(definition.schema), false);
   return { dropped: removed, excluded: excluded ?? EMPTY };
 }
 
-const nothing = { changed: EMPTY, removed: EMPTY };
+const noChanges = { changed: EMPTY, removed: EMPTY };
 
 /**
  * Finds the fields that the `retainKeys` patch strategy removes. `isExclusive` means that it applies to this object, or

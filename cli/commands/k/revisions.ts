@@ -19,16 +19,16 @@ export async function revisionsOf(session: Session, owner: ApiObject): Promise<r
   const type = types.ofObject('apps/v1', isDeployment ? 'ReplicaSet' : 'ControllerRevision');
   const { items } = await client.get<{ readonly items: readonly ApiObject[] }>(at(type));
   const own = items.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid));
-  return own.map(isDeployment ? ofReplicaSet : ofControllerRevision).toSorted((a, b) => a.number - b.number);
+  return own.map(isDeployment ? fromReplicaSet : fromControllerRevision).toSorted((a, b) => a.number - b.number);
 }
 
-function ofReplicaSet({ metadata: { annotations = {} }, spec }: ApiObject): Revision {
+function fromReplicaSet({ metadata: { annotations = {} }, spec }: ApiObject): Revision {
   const { [HASH]: _, ...labels } = spec.template.metadata?.labels ?? {};
   const template = { ...spec.template, metadata: { ...spec.template.metadata, labels } };
   return { number: Number(annotations[NUMBER] ?? 0), cause: annotations[CAUSE], template };
 }
 
-function ofControllerRevision({ metadata, revision, data }: ApiObject): Revision {
+function fromControllerRevision({ metadata, revision, data }: ApiObject): Revision {
   const { template } = (data as { readonly spec: { readonly template: object } }).spec;
   return { number: Number(revision), cause: metadata.annotations?.[CAUSE], template };
 }

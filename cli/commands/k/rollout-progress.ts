@@ -10,9 +10,9 @@ const waiting = (message: string): RolloutStatus => ({ done: false, message: `${
 const done = (message: string): RolloutStatus => ({ done: true, message });
 
 const byKind: Readonly<Record<string, (object: ApiObject) => RolloutStatus>> = {
-  Deployment: ofDeployment,
-  DaemonSet: ofDaemonSet,
-  StatefulSet: ofStatefulSet,
+  Deployment: deploymentStatus,
+  DaemonSet: daemonSetStatus,
+  StatefulSet: statefulSetStatus,
 };
 
 export const hasRollouts = (kind: string): boolean => Object.hasOwn(byKind, kind);
@@ -28,7 +28,7 @@ export function rolloutStatusOf(object: ApiObject): RolloutStatus {
 const isObserved = ({ metadata, status }: ApiObject): boolean =>
   (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
 
-function ofDeployment(deployment: ApiObject): RolloutStatus {
+function deploymentStatus(deployment: ApiObject): RolloutStatus {
   const { metadata, spec = {}, status = {} } = deployment;
   const { name } = metadata;
   if (!isObserved(deployment)) return waiting('Waiting for deployment spec update to be observed');
@@ -44,7 +44,7 @@ function ofDeployment(deployment: ApiObject): RolloutStatus {
   return done(`deployment "${name}" successfully rolled out`);
 }
 
-function ofDaemonSet(set: ApiObject): RolloutStatus {
+function daemonSetStatus(set: ApiObject): RolloutStatus {
   const { metadata, status = {} } = set;
   const { name } = metadata;
   if (!isObserved(set)) return waiting('Waiting for daemon set spec update to be observed');
@@ -55,7 +55,7 @@ function ofDaemonSet(set: ApiObject): RolloutStatus {
   return done(`daemon set "${name}" successfully rolled out`);
 }
 
-function ofStatefulSet(set: ApiObject): RolloutStatus {
+function statefulSetStatus(set: ApiObject): RolloutStatus {
   const { spec = {}, status = {} } = set;
   if (!isObserved(set)) return waiting('Waiting for statefulset spec update to be observed');
   const { replicas = 1, updateStrategy } = spec;

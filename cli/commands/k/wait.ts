@@ -28,13 +28,13 @@ export async function wait(session: Session, args: readonly string[], options: W
   const objects = await resolveArguments(session, args, options);
   if (objects.length === 0 && options.for !== 'delete') throw new Error('error: no matching resources found');
   let code = 0;
-  for (const one of objects) if (!(await waitForOne(session, one, isReached, deadline))) code = 1;
+  for (const ref of objects) if (!(await waitForOne(session, ref, isReached, deadline))) code = 1;
   return code;
 }
 
 /** Polls until the goal or the deadline is reached. Checks at least once. */
-async function waitForOne(session: Session, one: ObjectRef, isReached: Goal, deadline: number): Promise<boolean> {
-  const { type, name, where } = one;
+async function waitForOne(session: Session, ref: ObjectRef, isReached: Goal, deadline: number): Promise<boolean> {
+  const { type, name, where } = ref;
   while (!isReached(await found(session, where, isReached))) {
     if (Date.now() >= deadline) {
       process.stderr.write(`error: timed out waiting for the condition on ${type.plural}/${name}\n`);
@@ -67,7 +67,7 @@ function goalOf(text: string): Goal {
 /** A condition observed for an earlier generation of the object does not count. */
 function hasCondition({ metadata, status }: ApiObject, type: string, wanted: string): boolean {
   const conditions: readonly Condition[] = status?.conditions ?? [];
-  const condition = conditions.find((one) => one.type.toLowerCase() === type);
+  const condition = conditions.find((candidate) => candidate.type.toLowerCase() === type);
   const generation = condition?.observedGeneration ?? status?.observedGeneration ?? metadata.generation ?? 0;
   return condition?.status.toLowerCase() === wanted && generation >= (metadata.generation ?? 0);
 }

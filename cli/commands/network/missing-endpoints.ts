@@ -14,7 +14,8 @@ export function explainMissingEndpoints(facts: TraceFacts, port: Port | undefine
   const isServed = slices.some(
     (slice) =>
       (slice.endpoints ?? []).some(({ conditions }) => conditions?.ready !== false) &&
-      (!port || (slice.ports ?? []).some((one) => (one.name ?? '') === (port.name ?? '') && one.port)),
+      (!port ||
+        (slice.ports ?? []).some((slicePort) => (slicePort.name ?? '') === (port.name ?? '') && slicePort.port)),
   );
   if (isServed) return undefined;
   const selector = service?.spec?.selector ?? {};

@@ -12,7 +12,7 @@ export const withKubeconfigFlags = (command: Command): Command =>
 /** Configures a default subcommand, so that a leftover argument is reported as an unknown command. */
 export const asDefaultSubcommand = (command: Command): Command =>
   command.allowExcessArguments().hook('preAction', (_, { args: [word], parent }) => {
-    const known = parent?.commands.map((one) => one.name()).join(', ');
+    const known = parent?.commands.map((subcommand) => subcommand.name()).join(', ');
     if (word !== undefined) parent?.error(`error: unknown command '${word}' (${parent.name()} has ${known})`);
   });
 

@@ -31,8 +31,8 @@ export function policySteps(facts: TraceFacts, endpoints: readonly ServiceEndpoi
   const findings = WAYS.flatMap((direction) =>
     endpoints.flatMap((end) => findingOf(facts, direction, end, protocol) ?? []),
   );
-  const alike = Map.groupBy(findings, ({ end: _end, ...finding }) => JSON.stringify(finding));
-  const steps = [...alike.values()].map((group): Step => {
+  const groups = Map.groupBy(findings, ({ end: _end, ...finding }) => JSON.stringify(finding));
+  const steps = [...groups.values()].map((group): Step => {
     const { way, says, end: _end, ...rest } = group[0]!;
     const names = group.slice(0, NAMED_MAX).map(({ end }) => endpointText(facts, end));
     const more = group.length > NAMED_MAX ? ` and ${group.length - NAMED_MAX} more` : '';
@@ -42,7 +42,7 @@ export function policySteps(facts: TraceFacts, endpoints: readonly ServiceEndpoi
     podWith(facts, address)?.spec?.nodeName !== facts.client.spec?.nodeName;
   return {
     steps,
-    open: endpoints.filter((end) => !findings.some((one) => one.end === end && one.remedy)),
+    open: endpoints.filter((end) => !findings.some((finding) => finding.end === end && finding.remedy)),
     closedToNode: findings.filter(({ way, end }) => way === 'in' && isElsewhere(end)).map(({ end }) => end),
   };
 }
@@ -68,8 +68,8 @@ function findingOf(facts: TraceFacts, way: Direction, end: ServiceEndpoint, prot
   const node = (way === 'in' ? server : client)?.spec?.nodeName ?? '';
   if (policies.ignoredAt.includes(node))
     return { way, end, says: `not allowed by any rule, but node ${node} does not enforce NetworkPolicies`, rules };
-  const whom = way === 'in' ? `from ${client.metadata.name}` : "to the pods (not to the Service's address)";
-  const remedy = `one of these policies, or a new one, needs an ${directionNames[way]} rule ${whom} for port ${port}`;
+  const peerText = way === 'in' ? `from ${client.metadata.name}` : "to the pods (not to the Service's address)";
+  const remedy = `one of these policies, or a new one, needs an ${directionNames[way]} rule ${peerText} for port ${port}`;
   return { way, end, says: 'not allowed by any rule', rules, remedy };
 }
 

@@ -18,11 +18,11 @@ export function ruleLines(
   if (rules.length === 0)
     return [`${namespace}/${name} has no ${directionNames[direction]} rule, so it allows nothing`];
   const reason = ({ peers = [], ports = [], isPeer, isPort }: EvaluatedRule) => {
-    const whom = peers.map((peer) => peerText(peer, namespace)).join(' or ') || 'any peer';
+    const peersText = peers.map((peer) => peerText(peer, namespace)).join(' or ') || 'any peer';
     const where = ports.map(portText).join(', ') || 'any port';
-    if (isPeer && isPort) return `allows it (${whom}; ${where})`;
+    if (isPeer && isPort) return `allows it (${peersText}; ${where})`;
     const reasons = [
-      ...(isPeer ? [] : [`${other} does not match ${whom}`]),
+      ...(isPeer ? [] : [`${other} does not match ${peersText}`]),
       ...(isPort ? [] : [`applies to ${where}, not to ${port}`]),
     ];
     return reasons.join('; ');

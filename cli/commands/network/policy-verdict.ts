@@ -58,20 +58,20 @@ export function evaluatePolicies(
     return passages !== undefined && namespace === pod?.namespace && matchesSelector(selector, pod.labels);
   };
   return known.policies.filter(limits).map((policy) => {
-    const lets = (rule: Rule) => allows(withOnly(policy, direction, rule), direction, connection, known.namespaces);
+    const permits = (rule: Rule) => allows(withOnly(policy, direction, rule), direction, connection, known.namespaces);
     const rules = rulesOf(policy, direction).map(({ peers, ports }) => ({
       peers,
       ports,
-      isPeer: lets({ peers }),
-      isPort: lets({ ports }),
+      isPeer: permits({ peers }),
+      isPort: permits({ ports }),
     }));
     return { policy, rules };
   });
 }
 
 /** Traffic is allowed if no policy applies, or if any rule of any policy matches. */
-export const isAllowed = (judged: readonly EvaluatedPolicy[]): boolean =>
-  judged.length === 0 || judged.some(({ rules }) => rules.some(({ isPeer, isPort }) => isPeer && isPort));
+export const isAllowed = (evaluated: readonly EvaluatedPolicy[]): boolean =>
+  evaluated.length === 0 || evaluated.some(({ rules }) => rules.some(({ isPeer, isPort }) => isPeer && isPort));
 
 const rulesOf = ({ spec }: NetworkPolicy, direction: Direction): readonly Rule[] =>
   direction === 'in'

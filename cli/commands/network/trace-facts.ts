@@ -59,7 +59,7 @@ export async function fetchTraceFacts(
     policiesIn(from),
     from === to ? [] : policiesIn(to),
   ]);
-  const alike = service
+  const similar = service
     ? []
     : await list<Service>('/api/v1/services', { fieldSelector: `metadata.name=${reference.name}` });
   const selected = pods.filter(({ metadata }) => isSelected(service, metadata.labels));
@@ -67,7 +67,7 @@ export async function fetchTraceFacts(
     client: pod,
     target: reference,
     service,
-    elsewhere: alike.map(({ metadata }) => metadata.namespace ?? ''),
+    elsewhere: similar.map(({ metadata }) => metadata.namespace ?? ''),
     slices,
     pods,
     node,

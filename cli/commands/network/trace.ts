@@ -143,7 +143,7 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
   const says = `${where} routes ${address}:${port} to ${endpointTexts.length === 1 ? '' : 'one of '}${endpointTexts.join(', ')}`;
   return prepend(
     [{ about: 'rule', says }],
-    tracePolicies(facts, frontend, (judged) => traceAnswers(facts, frontend, judged)),
+    tracePolicies(facts, frontend, (evaluated) => traceAnswers(facts, frontend, evaluated)),
   );
 }
 
@@ -166,34 +166,35 @@ function explainNoEndpoints({ whenEmpty }: Frontend, where: string): [Trace['out
 function tracePolicies(
   facts: TraceFacts,
   { ends, protocol }: { readonly ends: readonly ServiceEndpoint[]; readonly protocol: string },
-  next: (judged: PolicySteps) => Trace,
+  next: (evaluated: PolicySteps) => Trace,
 ): Trace {
-  const judged = policySteps(facts, ends, protocol);
-  if (judged.open.length === 0) return finish('no answer', ...judged.steps);
-  const trace = prepend(judged.steps, next(judged));
-  return judged.open.length < ends.length && trace.outcome === 'connects'
+  const evaluated = policySteps(facts, ends, protocol);
+  if (evaluated.open.length === 0) return finish('no answer', ...evaluated.steps);
+  const trace = prepend(evaluated.steps, next(evaluated));
+  return evaluated.open.length < ends.length && trace.outcome === 'connects'
     ? { ...trace, outcome: 'may connect' }
     : trace;
 }
 
 function traceAnswers(facts: TraceFacts, { protocol }: Frontend, { open, closedToNode }: PolicySteps): Trace {
-  const isAmong = (endpoints: readonly ServiceEndpoint[], one: ServiceEndpoint) =>
-    endpoints.some(({ address, port }) => address === one.address && port === one.port);
-  const tried = (facts.node?.tried ?? []).filter((one) => isAmong(open, one));
-  const own = tried.filter((one) => one.outcome !== 'is silent' || !isAmong(closedToNode, one));
-  const bad = own.filter(({ outcome }) => outcome !== 'answers');
+  const isAmong = (endpoints: readonly ServiceEndpoint[], endpoint: ServiceEndpoint) =>
+    endpoints.some(({ address, port }) => address === endpoint.address && port === endpoint.port);
+  const tried = (facts.node?.tried ?? []).filter((probed) => isAmong(open, probed));
+  const own = tried.filter((probed) => probed.outcome !== 'is silent' || !isAmong(closedToNode, probed));
+  const failed = own.filter(({ outcome }) => outcome !== 'answers');
   if (tried.length === 0) return finish('may connect', { about: 'answer', says: `${protocol} ports cannot be probed` });
-  if (bad.length === 0 && own.length < tried.length) {
+  if (failed.length === 0 && own.length < tried.length) {
     const says = "pods on other nodes do not respond to this node's probe, which their policies may block";
     return finish('may connect', { about: 'answer', says, isOpen: true });
   }
-  if (bad.length === 0) return finish('connects', { about: 'answer', says: "every pod responds to the node's probe" });
-  const isRefused = bad.every(({ outcome }) => outcome === 'refuses');
-  const names = bad.map((end) => endpointText(facts, end)).join(', ');
+  if (failed.length === 0)
+    return finish('connects', { about: 'answer', says: "every pod responds to the node's probe" });
+  const isRefused = failed.every(({ outcome }) => outcome === 'refuses');
+  const names = failed.map((end) => endpointText(facts, end)).join(', ');
   const says = `${names}: ${isRefused ? 'nothing listens on that port' : 'no response'}`;
   const remedy = isRefused
     ? 'targetPort must be the port that the container listens on, and it must listen on all addresses, not only 127.0.0.1'
     : 'the container may be hanging, or a firewall on the node may be dropping the traffic';
-  const outcome = bad.length < tried.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
+  const outcome = failed.length < tried.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
   return finish(outcome, { about: 'answer', says, remedy });
 }

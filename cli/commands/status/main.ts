@@ -64,7 +64,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
     return [
       '',
       `${fleet.machine} is ${role} in cluster ${fleet.cluster}.`,
-      ...fleet.problems.map((one) => `  - ${one}`),
+      ...fleet.problems.map((problem) => `  - ${problem}`),
     ];
   });
   return [...columnsOf([['FOLDER', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];

@@ -7,11 +7,11 @@ import { userCommand } from './user-command.js';
 export async function listUsers(options: ConnectOptions & { readonly output?: string }): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    const people = [...(await readUsers(client)).values()]
+    const users = [...(await readUsers(client)).values()]
       .flatMap(({ name, groups, until }) => (until === undefined ? [] : [{ name, groups, until }]))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const lines =
-      options.output === 'json' ? [JSON.stringify(people, undefined, 2)] : linesOf(people, Date.now(), options);
+      options.output === 'json' ? [JSON.stringify(users, undefined, 2)] : linesOf(users, Date.now(), options);
     for (const line of lines) process.stdout.write(`${line}\n`);
   } finally {
     client.close();
@@ -24,10 +24,10 @@ interface Listed {
   readonly until: string;
 }
 
-function linesOf(people: readonly Listed[], nowMs: number, connection: ConnectOptions): string[] {
-  if (people.length === 0)
+function linesOf(users: readonly Listed[], nowMs: number, connection: ConnectOptions): string[] {
+  if (users.length === 0)
     return [`No users besides the administrator. Add one with: ${userCommand(['add', 'jane'], connection)}`];
-  const rows = people.map(({ name, groups, until }) => {
+  const rows = users.map(({ name, groups, until }) => {
     const hasEnded = Date.parse(until) <= nowMs;
     return [name, groups.join(',') || '<none>', `${until.slice(0, 10)}${hasEnded ? ' (expired)' : ''}`];
   });

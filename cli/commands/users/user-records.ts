@@ -38,15 +38,15 @@ export async function readUsers(client: ClusterClient): Promise<ReadonlyMap<stri
  * Writes one user's entry with a merge patch, so that concurrent writers do not conflict. Also drops removed users
  * whose certificates have all expired.
  */
-export async function writeUser(client: ClusterClient, person: RegisteredUser, nowMs: number): Promise<void> {
+export async function writeUser(client: ClusterClient, user: RegisteredUser, nowMs: number): Promise<void> {
   const users = await readUsers(client);
-  const key = registeredUserKey(person.name);
+  const key = registeredUserKey(user.name);
   const forgotten = [...users].filter(([, one]) => isRevocationExpired(one, nowMs)).map(([other]) => other);
   if (!users.has(key) && users.size - forgotten.length >= REGISTERED_USERS_MAX)
     throw new Error(
       `the limit of ${REGISTERED_USERS_MAX} users is reached, including users removed in the last ${yearDays} days`,
     );
-  const data = { ...Object.fromEntries(forgotten.map((other) => [other, null])), [key]: JSON.stringify(person) };
+  const data = { ...Object.fromEntries(forgotten.map((other) => [other, null])), [key]: JSON.stringify(user) };
   const patch = () =>
     client.json('PATCH', MAP, { body: { data }, contentType: 'application/merge-patch+json' }).then(() => undefined);
   try {

@@ -8,13 +8,13 @@ const isPath = new RegExp(`^${PATH}$`);
 
 /** Returns why a key is not a domain-prefixed path, or undefined if it is one. */
 function validateExtraKey(key: string): string | undefined {
-  const wrong = (value: string, reason: string) => `extra.key: Invalid value: ${quoted(value)}: ${reason}`;
+  const invalid = (value: string, reason: string) => `extra.key: Invalid value: ${quoted(value)}: ${reason}`;
   const slash = key.indexOf('/');
   const [host, path] = [key.slice(0, slash), key.slice(slash + 1)];
-  if (slash <= 0 || path === '') return wrong(key, 'must be a domain-prefixed path (such as "acme.io/foo")');
+  if (slash <= 0 || path === '') return invalid(key, 'must be a domain-prefixed path (such as "acme.io/foo")');
   const [reason] = dns1123Subdomain(host);
-  if (reason !== undefined) return wrong(host, reason);
-  return isPath.test(path) ? undefined : wrong(path, regexMessage('Invalid path', PATH));
+  if (reason !== undefined) return invalid(host, reason);
+  return isPath.test(path) ? undefined : invalid(path, regexMessage('Invalid path', PATH));
 }
 
 /** Returns Kubernetes' message for the first invalid entry, or undefined if all are valid. */

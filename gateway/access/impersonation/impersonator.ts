@@ -62,20 +62,22 @@ class Attempt {
     const { mode, asked, wanted } = this;
     if (mode) await this.#need({ ...asked, user: this.#requestor, verb: `impersonate-on:${mode.name}:${asked.verb}` });
     await this.#mayBe(this.#identity());
-    if (wanted.uid) await this.#mayBe({ ...thing('uids', wanted.uid), isAttribute: true });
+    if (wanted.uid) await this.#mayBe({ ...targetAttributes('uids', wanted.uid), isAttribute: true });
     await this.#mayHaveGroups(wanted.groups);
     await this.#mayHaveExtra(wanted.extra ?? {});
-    const user = { ...wanted, groups: withEverybody(wanted.name, this.#groups()) };
+    const user = { ...wanted, groups: withImplicitGroup(wanted.name, this.#groups()) };
     return mode ? { user, constraint: this.#verb } : { user };
   }
 
   #identity(): Asked {
     const { mode, wanted } = this;
     const account = accountOf(wanted);
-    if (account) return { ...thing('serviceaccounts', account.name), namespace: account.namespace };
+    if (account) return { ...targetAttributes('serviceaccounts', account.name), namespace: account.namespace };
     const node = mode && nodeOf(wanted);
     // The associated-node permission does not depend on which node the pod runs on.
-    return node ? thing('nodes', mode === ASSOCIATED_NODE ? '*' : node) : thing('users', wanted.name);
+    return node
+      ? targetAttributes('nodes', mode === ASSOCIATED_NODE ? '*' : node)
+      : targetAttributes('users', wanted.name);
   }
 
   #groups(): readonly string[] {
@@ -88,38 +90,38 @@ class Attempt {
   async #mayHaveGroups(groups: readonly string[]): Promise<void> {
     if (this.mode) {
       const refuse = (name: string, what: string) =>
-        this.#deny(thing('groups', name), `impersonating the ${what} group is not allowed`);
+        this.#deny(targetAttributes('groups', name), `impersonating the ${what} group is not allowed`);
       if (groups.includes('')) refuse('', 'empty string');
       if (groups.includes('system:masters')) refuse('system:masters', 'system:masters');
-      if (groups.length >= MANY && (await this.#is(thing('groups', '*')))) return;
+      if (groups.length >= MANY && (await this.#is(targetAttributes('groups', '*')))) return;
     }
-    for (const group of groups) await this.#mayBe(thing('groups', group));
+    for (const group of groups) await this.#mayBe(targetAttributes('groups', group));
   }
 
   async #mayHaveExtra(extra: NonNullable<User['extra']>): Promise<void> {
     const all = Object.entries(extra).flatMap(([key, values]) =>
-      values.map((value) => ({ ...thing('userextras', value, key), isAttribute: true })),
+      values.map((value) => ({ ...targetAttributes('userextras', value, key), isAttribute: true })),
     );
     if (this.mode) {
       const problem = validateExtra(extra);
-      if (problem !== undefined) this.#deny(thing('userextras', ''), problem);
-      if (all.length >= MANY && (await this.#is(thing('userextras', '*', '*')))) return;
+      if (problem !== undefined) this.#deny(targetAttributes('userextras', ''), problem);
+      if (all.length >= MANY && (await this.#is(targetAttributes('userextras', '*', '*')))) return;
     }
-    for (const one of all) await this.#mayBe(one);
+    for (const attributes of all) await this.#mayBe(attributes);
   }
 
   /** Legacy impersonation checks users, groups and service accounts in the core API group. */
-  #attributes({ isAttribute = false, ...one }: Asked & { readonly isAttribute?: boolean }): AccessAttributes {
+  #attributes({ isAttribute = false, ...attributes }: Asked & { readonly isAttribute?: boolean }): AccessAttributes {
     const group = this.mode || isAttribute ? GROUP : '';
-    return { ...one, user: this.#requestor, verb: this.#verb, group, version: 'v1' };
+    return { ...attributes, user: this.#requestor, verb: this.#verb, group, version: 'v1' };
   }
 
-  #mayBe(one: Asked & { readonly isAttribute?: boolean }): Promise<void> {
-    return this.#need(this.#attributes(one));
+  #mayBe(attributes: Asked & { readonly isAttribute?: boolean }): Promise<void> {
+    return this.#need(this.#attributes(attributes));
   }
 
-  async #is(one: Asked): Promise<boolean> {
-    return (await this.authorizer.authorize(this.#attributes(one))).allowed;
+  async #is(attributes: Asked): Promise<boolean> {
+    return (await this.authorizer.authorize(this.#attributes(attributes))).allowed;
   }
 
   async #need(attributes: AccessAttributes): Promise<void> {
@@ -127,12 +129,12 @@ class Attempt {
     if (!decision.allowed) throw denialError(decision, attributes);
   }
 
-  #deny(one: Asked, reason: string): never {
-    throw denialError({ allowed: false, reason }, this.#attributes(one));
+  #deny(attributes: Asked, reason: string): never {
+    throw denialError({ allowed: false, reason }, this.#attributes(attributes));
   }
 }
 
-const thing = (resource: string, name: string, subresource?: string): Asked => ({
+const targetAttributes = (resource: string, name: string, subresource?: string): Asked => ({
   resource,
   subresource,
   namespace: undefined,
@@ -145,7 +147,7 @@ function withKeysAlone(user: User): User {
   return { ...user, extra: { 'authentication.kubernetes.io/associated-node-keys': keys } };
 }
 
-function withEverybody(name: string, groups: readonly string[]): readonly string[] {
+function withImplicitGroup(name: string, groups: readonly string[]): readonly string[] {
   const isNobody = name === 'system:anonymous';
   if (!isNobody && groups.includes('system:unauthenticated')) return groups;
   const everybody = isNobody ? 'system:unauthenticated' : 'system:authenticated';

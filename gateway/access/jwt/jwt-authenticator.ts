@@ -71,7 +71,7 @@ function userOf(rules: TokenIssuerRules, { claims }: WebToken, nowSeconds: numbe
   if (typeof exp !== 'number' || nowSeconds >= exp) throw new Error('token is expired');
   if (typeof nbf === 'number' && nowSeconds + LEEWAY_SECONDS < nbf) throw new Error('token is not valid yet');
   const audiences: readonly unknown[] = [aud].flat();
-  if (!rules.audiences.some((one) => audiences.includes(one)))
+  if (!rules.audiences.some((audience) => audiences.includes(audience)))
     throw new Error(`expected audience in ${JSON.stringify(rules.audiences)} got ${JSON.stringify(aud)}`);
   return userFromClaims(rules, claims);
 }

@@ -67,7 +67,7 @@ const textsOf = (expression: AccessExpression, claims: Claims): readonly string[
 
 function texts(value: unknown, what: string): readonly string[] {
   const all: readonly unknown[] = [value].flat();
-  if (all.every((one) => typeof one === 'string')) return all;
+  if (all.every((item) => typeof item === 'string')) return all;
   throw new Error(`${what} must return a string or a list of strings`);
 }
 

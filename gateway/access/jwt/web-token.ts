@@ -19,7 +19,7 @@ export interface IssuerKey {
 const ALGORITHM = /^(RS|PS|ES)(256|384|512)$/;
 const CURVES: Readonly<Record<string, string>> = { 256: 'prime256v1', 384: 'secp384r1', 512: 'secp521r1' };
 
-function decoded(part: string): JsonObject | undefined {
+function decodePart(part: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString());
     return isJsonObject(value) ? value : undefined;
@@ -31,7 +31,7 @@ function decoded(part: string): JsonObject | undefined {
 /** Returns undefined for a malformed token. Do not trust the content before the signature has been verified. */
 export function parseWebToken(text: string): WebToken | undefined {
   const [head = '', body = '', signature, ...more] = text.split('.');
-  const [header, claims] = [decoded(head), decoded(body)];
+  const [header, claims] = [decodePart(head), decodePart(body)];
   if (!signature || more.length > 0 || !header || !claims) return undefined;
   const { alg, kid } = header;
   return {

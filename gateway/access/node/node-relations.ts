@@ -41,9 +41,9 @@ const VOLUMES: ViewSpec<ClaimedVolume> = {
   indexes: { claim: ({ claim }) => [claim] },
 };
 
-const ofNode = (type: string): ViewSpec<string> => ({ type, project: (object) => object['spec']?.nodeName });
-const ATTACHMENTS = ofNode('volumeattachments.storage.k8s.io');
-const SLICES = ofNode('resourceslices.resource.k8s.io');
+const nodeNameView = (type: string): ViewSpec<string> => ({ type, project: (object) => object['spec']?.nodeName });
+const ATTACHMENTS = nodeNameView('volumeattachments.storage.k8s.io');
+const SLICES = nodeNameView('resourceslices.resource.k8s.io');
 
 const CLAIM = 'PersistentVolumeClaim/';
 

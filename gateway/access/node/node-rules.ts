@@ -17,7 +17,9 @@ const OWN_VERBS = ['get', 'create', 'update', 'patch', 'delete'];
 function selects(field: string, node: string, selector = ''): boolean {
   if (!selector.includes(field)) return false;
   try {
-    return parseFieldSelector(selector).some((one) => one.field === field && one.equal && one.value === node);
+    return parseFieldSelector(selector).some(
+      (requirement) => requirement.field === field && requirement.equal && requirement.value === node,
+    );
   } catch {
     return false; // The verb's handler reports invalid selectors.
   }

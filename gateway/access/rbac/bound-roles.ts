@@ -47,7 +47,7 @@ const bindingsSpec = (plural: string): ViewSpec<Binding> => ({
   project: bindingOf,
   indexes: {
     [SUBJECT]: ({ subjects, namespace }) =>
-      subjects.flatMap((subject) => placed(namespace, wordOf(subject, namespace) ?? [])),
+      subjects.flatMap((subject) => indexKeys(namespace, wordOf(subject, namespace) ?? [])),
   },
 });
 
@@ -58,7 +58,7 @@ const CLUSTER_BINDINGS = bindingsSpec('clusterrolebindings');
 
 const userWord = (name: string) => `user ${name}`;
 const groupWord = (name: string) => `group ${name}`;
-const placed = (namespace: string | undefined, subjectKeys: string | readonly string[]): string[] =>
+const indexKeys = (namespace: string | undefined, subjectKeys: string | readonly string[]): string[] =>
   [subjectKeys].flat().map((word) => `${namespace ?? ''}/${word}`);
 
 /** Returns a subject's index key. A service account's namespace defaults to that of the binding. */
@@ -74,8 +74,8 @@ function sourceOf(binding: Binding, subject: ISubject): string {
   const { kind, namespace, name, roleRef } = binding;
   const text = JSON.stringify(namespace === undefined ? name : `${name}/${namespace}`);
   const isAccount = subject.kind === 'ServiceAccount';
-  const who = isAccount ? `${subject.name}/${subject.namespace || (namespace ?? '')}` : subject.name;
-  return `${kind} ${text} of ${roleRef.kind} ${JSON.stringify(roleRef.name)} to ${subject.kind} ${JSON.stringify(who)}`;
+  const subjectText = isAccount ? `${subject.name}/${subject.namespace || (namespace ?? '')}` : subject.name;
+  return `${kind} ${text} of ${roleRef.kind} ${JSON.stringify(roleRef.name)} to ${subject.kind} ${JSON.stringify(subjectText)}`;
 }
 
 export class BoundRoles {
@@ -119,12 +119,12 @@ export class BoundRoles {
     const subjectKeys = new Set([userWord(user.name), ...user.groups.map(groupWord)]);
     const view = namespace === undefined ? this.clusterBindings : this.bindings;
     const found = new Set<Binding>();
-    for (const key of placed(namespace, [...subjectKeys]))
+    for (const key of indexKeys(namespace, [...subjectKeys]))
       for (const binding of view.by(SUBJECT, key)) found.add(binding);
     const grants: Grant[] = [];
     const errors: string[] = [];
     for (const binding of found) {
-      const subject = binding.subjects.find((one) => subjectKeys.has(wordOf(one, namespace) ?? ''));
+      const subject = binding.subjects.find((candidate) => subjectKeys.has(wordOf(candidate, namespace) ?? ''));
       // Names in requests are arbitrary, so index keys can collide.
       if (!subject || binding.namespace !== namespace) continue;
       try {

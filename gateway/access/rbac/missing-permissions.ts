@@ -42,9 +42,9 @@ export function findEscalation(
     .flatMap(splitIntoPermissions)
     .filter((right) => !held.some((rule) => grantsPermission(rule, right)));
   if (missing.length === 0) return undefined;
-  const who = `user ${quoted(name)} (groups=${allQuoted(groups)})`;
+  const subjectText = `user ${quoted(name)} (groups=${allQuoted(groups)})`;
   const also = errors.length > 0 ? `; resolution errors: [${joinErrors(errors)}]` : '';
-  return `${who} is attempting to grant RBAC permissions not currently held:\n${linesOf(missing).join('\n')}${also}`;
+  return `${subjectText} is attempting to grant RBAC permissions not currently held:\n${linesOf(missing).join('\n')}${also}`;
 }
 
 /** Resource permissions that differ only in their verb share a line. Non-resource permissions get one line each. */

@@ -43,8 +43,8 @@ function timeOf(text: string): string | undefined {
   return Date.parse(text) === ms ? text : new Date(ms).toISOString();
 }
 
-function atLeast(field: string, value: number | undefined, least: number, reason: string): FieldError[] {
-  return value === undefined || value >= least
+function atLeast(field: string, value: number | undefined, min: number, reason: string): FieldError[] {
+  return value === undefined || value >= min
     ? []
     : [{ reason: 'FieldValueInvalid', field, message: `Invalid value: ${value}: ${reason}` }];
 }

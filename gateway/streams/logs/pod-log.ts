@@ -80,7 +80,7 @@ async function send(log: StartedLog, sink: ResponseSink): Promise<void> {
 export async function logToWebSocket(node: BusStream, socket: MessageSocket, protocol: string): Promise<void> {
   const log = new StartedLog(node);
   void socket.closed.then(() => log.close());
-  void drained(socket);
+  void drain(socket);
   const isText = protocol.startsWith('base64.');
   try {
     await socket.send(new Uint8Array()); // Shows the client that the connection is open.
@@ -94,6 +94,6 @@ export async function logToWebSocket(node: BusStream, socket: MessageSocket, pro
 }
 
 /** Discards whatever the client sends. */
-async function drained(socket: MessageSocket): Promise<void> {
+async function drain(socket: MessageSocket): Promise<void> {
   for await (const _message of socket.messages);
 }

@@ -43,7 +43,7 @@ export class HttpProxy implements RequestProxy {
     if (request.live?.body)
       pipeline(request.live.body, sent).catch(ignore); // `answer` reports the error.
     else sent.end(request.body);
-    return answered(
+    return toApiResponse(
       call,
       await answer.catch((error: Error) => {
         throw unreachable(error);
@@ -143,7 +143,7 @@ function headOf({ statusCode, statusMessage, rawHeaders, headers }: IncomingMess
   return `${lines.join('\r\n')}\r\n\r\n`;
 }
 
-function answered(call: ProxyCall, response: IncomingMessage): ApiResponse {
+function toApiResponse(call: ProxyCall, response: IncomingMessage): ApiResponse {
   checkHead(response);
   const headers = responseHeaders(call, response.headers);
   const { statusCode: status = 0 } = response;

@@ -30,7 +30,7 @@ export async function runRemoteCommand(
   const sendOutcome = (outcome: Uint8Array) => client.write(streamChannel.error, outcome).catch(() => undefined);
   try {
     const node = await open();
-    const outcome = await joined(client, node);
+    const outcome = await copyStreams(client, node);
     if (outcome) await sendOutcome(outcomeBytes(outcome, format));
   } catch (error) {
     await sendOutcome(outcomeBytes(statusOf(error), format));
@@ -45,7 +45,7 @@ function outcomeBytes(status: Status, format: OutcomeFormat): Uint8Array {
 }
 
 /** Copies in both directions. Returns the result, or undefined if the client disconnected first. */
-async function joined(client: RemoteCommandClient, node: BusStream): Promise<Status | undefined> {
+async function copyStreams(client: RemoteCommandClient, node: BusStream): Promise<Status | undefined> {
   let hasLeft = false;
   void client.gone.then(() => {
     hasLeft = true;

@@ -51,18 +51,18 @@ export function dataFrame(streamId: number, data: Uint8Array, isLast: boolean): 
   return frame;
 }
 
-function words(...values: number[]): Buffer {
+function encodeWords(...values: number[]): Buffer {
   const payload = Buffer.alloc(values.length * 4);
   for (const [index, value] of values.entries()) payload.writeUInt32BE(value >>> 0, index * 4);
   return payload;
 }
 
 export const synReplyFrame = (streamId: number, headerBlock: Uint8Array): Buffer =>
-  controlFrame(frameType.synReply, 0, Buffer.concat([words(streamId), headerBlock]));
+  controlFrame(frameType.synReply, 0, Buffer.concat([encodeWords(streamId), headerBlock]));
 export const rstStreamFrame = (streamId: number, status: number): Buffer =>
-  controlFrame(frameType.rstStream, 0, words(streamId, status));
-export const pingFrame = (id: number): Buffer => controlFrame(frameType.ping, 0, words(id));
+  controlFrame(frameType.rstStream, 0, encodeWords(streamId, status));
+export const pingFrame = (id: number): Buffer => controlFrame(frameType.ping, 0, encodeWords(id));
 export const goAwayFrame = (lastGoodStreamId: number, status: number): Buffer =>
-  controlFrame(frameType.goAway, 0, words(lastGoodStreamId, status));
+  controlFrame(frameType.goAway, 0, encodeWords(lastGoodStreamId, status));
 export const windowUpdateFrame = (streamId: number, bytes: number): Buffer =>
-  controlFrame(frameType.windowUpdate, 0, words(streamId, bytes));
+  controlFrame(frameType.windowUpdate, 0, encodeWords(streamId, bytes));

@@ -6,7 +6,7 @@ import type { SpdyHeaders } from './header-block.js';
 import { SendWindow } from './send-window.js';
 
 const FRAME_BYTES_MAX = 32 * 1024;
-const nothing = new Uint8Array();
+const noBytes = new Uint8Array();
 
 /** The part of the connection that a stream uses. */
 export interface StreamCarrier {
@@ -71,7 +71,7 @@ export class SpdyStream {
   end(): void {
     if (this.#isLocalEnded || this.#isGone) return;
     this.#isLocalEnded = true;
-    void this.carrier.send(dataFrame(this.id, nothing, true));
+    void this.carrier.send(dataFrame(this.id, noBytes, true));
     this.#forgetIfDone();
   }
 

@@ -13,14 +13,14 @@ export interface ChannelFormat {
 
 const CLOSE_CHANNEL = 255;
 const DIGIT_ZERO = 0x30;
-const nothing = new Uint8Array();
+const noBytes = new Uint8Array();
 
 /** Returns undefined for a message without data. A frame with empty data closes its channel. */
 function decodeMessage(message: Buffer, { base64, closes }: ChannelFormat): StreamFrame | undefined {
   if (message.length === 0) return undefined;
   const first = message[0] as number;
   if (closes && first === CLOSE_CHANNEL)
-    return message.length < 2 ? undefined : { channel: message[1] as number, data: nothing };
+    return message.length < 2 ? undefined : { channel: message[1] as number, data: noBytes };
   const channel = base64 ? first - DIGIT_ZERO : first;
   const data = base64 ? Buffer.from(message.toString('latin1', 1), 'base64') : message.subarray(1);
   return data.length === 0 ? undefined : { channel, data };
@@ -50,7 +50,7 @@ export class ChannelSocket {
 
   /** A frame with empty data closes its channel. */
   get input(): AsyncIterable<StreamFrame> {
-    return decoded(this.socket, this.format);
+    return decodeFrames(this.socket, this.format);
   }
 
   /** Empty messages are sent too: they show the client that the connection is open. */
@@ -63,7 +63,7 @@ export class ChannelSocket {
   }
 }
 
-async function* decoded(socket: MessageSocket, format: ChannelFormat): AsyncGenerator<StreamFrame> {
+async function* decodeFrames(socket: MessageSocket, format: ChannelFormat): AsyncGenerator<StreamFrame> {
   for await (const message of socket.messages) {
     const frame = decodeMessage(message, format);
     if (frame) yield frame;

@@ -19,7 +19,9 @@ export function accessSettings(values: AnnotationValues): AccessSettings {
   const allowed = values.ranges('allowlist-source-range') ?? values.ranges('whitelist-source-range');
   const denied = values.ranges('denylist-source-range');
   // An empty list is usually a forgotten template value. ingress-nginx denies all requests too.
-  for (const name of SOURCE_RANGES.filter((one) => values.names.includes(one) && values.text(one) === undefined))
+  for (const name of SOURCE_RANGES.filter(
+    (candidate) => values.names.includes(candidate) && values.text(candidate) === undefined,
+  ))
     if (name === 'denylist-source-range' || !allowed) values.reject(name, 'is empty');
   const satisfiesAny = values.oneOf('satisfy', ['all', 'any']) === 'any';
   const isForAll = !satisfiesAny && allowed?.includes('0.0.0.0/0') && allowed.includes('::/0');

@@ -55,17 +55,18 @@ export class AnnotationValues {
   /** A list of header or method names, or `*`. */
   fieldNames(name: string): readonly string[] | undefined {
     const names = this.list(name);
-    const wrong = names?.find((one) => !isFieldName(one));
-    return wrong === undefined
+    const invalid = names?.find((candidate) => !isFieldName(candidate));
+    return invalid === undefined
       ? names
-      : this.reject(name, `contains ${JSON.stringify(wrong)}, which is not a valid name`);
+      : this.reject(name, `contains ${JSON.stringify(invalid)}, which is not a valid name`);
   }
 
   /** CIDRs or single addresses, as canonical CIDRs. */
   ranges(name: string): readonly string[] | undefined {
     const ranges = this.list(name)?.map((text) => ({ text, range: canonicalRange(text) }));
-    const wrong = ranges?.find(({ range }) => range === undefined);
-    if (wrong) return this.reject(name, `contains ${JSON.stringify(wrong.text)}, which is not an IP address or CIDR`);
+    const invalid = ranges?.find(({ range }) => range === undefined);
+    if (invalid)
+      return this.reject(name, `contains ${JSON.stringify(invalid.text)}, which is not an IP address or CIDR`);
     return ranges?.map(({ range }) => range!);
   }
 
@@ -86,12 +87,12 @@ export class AnnotationValues {
     return /^(?:0|f|false)$/i.test(text) ? false : this.reject(name, 'must be "true" or "false"');
   }
 
-  /** A non-negative integer, capped at `most`. Seconds may be written as `60s`. */
-  number(name: string, most: number): number | undefined {
+  /** A non-negative integer, capped at `max`. Seconds may be written as `60s`. */
+  number(name: string, max: number): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
     if (!/^\+?\d+s?$/.test(text)) return this.reject(name, 'must be a whole number, such as "60"');
-    return Math.min(Number.parseInt(text, 10), most);
+    return Math.min(Number.parseInt(text, 10), max);
   }
 
   /** In bytes. */

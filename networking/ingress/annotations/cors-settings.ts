@@ -48,11 +48,11 @@ export function corsSettings(values: AnnotationValues): CorsPolicy | undefined {
 function originsOf(values: AnnotationValues): readonly string[] {
   const origins = values.list('cors-allow-origin') ?? ['*'];
   if (origins.includes('*') || origins.includes('$http_origin')) return ['*'];
-  const wrong = origins.find((origin) => !ORIGIN.test(origin));
-  if (wrong !== undefined)
+  const invalid = origins.find((origin) => !ORIGIN.test(origin));
+  if (invalid !== undefined)
     values.reject(
       'cors-allow-origin',
-      `contains ${JSON.stringify(wrong)}, which is not an origin such as https://a.example`,
+      `contains ${JSON.stringify(invalid)}, which is not an origin such as https://a.example`,
     );
   return origins.filter((origin) => ORIGIN.test(origin));
 }

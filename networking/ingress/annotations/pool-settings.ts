@@ -65,7 +65,9 @@ function affinityOf(values: AnnotationValues): CookieAffinity | undefined {
     const text = values.token(name);
     return text === undefined || isValid(text) ? text : values.reject(name, 'is not valid in a cookie');
   };
-  const [path, domain] = ['path', 'domain'].map((one) => read(`session-cookie-${one}`, (text) => !text.includes(';')));
+  const [path, domain] = ['path', 'domain'].map((attribute) =>
+    read(`session-cookie-${attribute}`, (text) => !text.includes(';')),
+  );
   const maxAgeSeconds =
     values.number('session-cookie-max-age', SECONDS_MAX) ?? values.number('session-cookie-expires', SECONDS_MAX);
   const sameSite = values.oneOf('session-cookie-samesite', ['None', 'Lax', 'Strict']);

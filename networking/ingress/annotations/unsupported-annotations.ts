@@ -29,7 +29,7 @@ const ALREADY_TRUE: Readonly<Record<string, RegExp>> = {
 };
 
 export function flagUnsupported(values: AnnotationValues, supported: ReadonlySet<string>): void {
-  for (const name of values.names.filter((one) => !supported.has(one))) {
+  for (const name of values.names.filter((annotation) => !supported.has(annotation))) {
     const text = values.text(name);
     const isHarmless = text === undefined || (Object.hasOwn(ALREADY_TRUE, name) && ALREADY_TRUE[name]!.test(text));
     if (!isHarmless) values.reject(name, 'is not supported');

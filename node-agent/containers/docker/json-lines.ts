@@ -13,15 +13,15 @@ export async function* jsonLines<T>(stream: NodeJS.ReadableStream): AsyncGenerat
     rest = lines.pop() ?? '';
     if (rest.length > LINE_CHARS_MAX) rest = '';
     for (const line of lines) {
-      const value = parsed<T>(line);
+      const value = parseLine<T>(line);
       if (value !== undefined) yield value;
     }
   }
-  const last = parsed<T>(rest);
+  const last = parseLine<T>(rest);
   if (last !== undefined) yield last;
 }
 
-function parsed<T>(line: string): T | undefined {
+function parseLine<T>(line: string): T | undefined {
   if (!line.trim()) return undefined;
   try {
     return JSON.parse(line) as T;

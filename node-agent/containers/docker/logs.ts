@@ -102,13 +102,13 @@ class LogReader {
   }
 
   /** Copies entries until the log ends or the limit is reached, skipping those that were already sent. */
-  async copy(query: Query, formatter: LogFormatter, had?: Position): Promise<void> {
+  async copy(query: Query, formatter: LogFormatter, position?: Position): Promise<void> {
     const joiner = new LineJoiner();
-    let skip = had?.entriesThen ?? 0;
+    let skip = position?.entriesThen ?? 0;
     for await (const entries of this.entries(query)) {
       const lines: LogLine[] = [];
       for (const entry of entries) {
-        if (had && skip > 0 && entry.timestamp <= had.timestamp) {
+        if (position && skip > 0 && entry.timestamp <= position.timestamp) {
           skip--;
           continue;
         }

@@ -77,8 +77,8 @@ async function dialInside(pid: number, port: number, startAsRoot?: StartAsRoot):
   return awaitHelperConnection(startAsRoot ? await startAsRoot(command) : await spawnHelper(command));
 }
 
-async function spawnHelper([program = '', ...args]: readonly string[]): Promise<RootProcess> {
-  const helper = spawn(program, args, { stdio: 'pipe', env: {} });
+async function spawnHelper([executable = '', ...args]: readonly string[]): Promise<RootProcess> {
+  const helper = spawn(executable, args, { stdio: 'pipe', env: {} });
   await once(helper, 'spawn');
   return helper;
 }

@@ -116,13 +116,13 @@ export class DockerSandboxes {
   /**
    * Connects a sandbox whose address the agent assigned. A sandbox that cannot be connected is useless and is removed.
    */
-  private async joined(found: ContainerInspectInfo, how: 'join' | 'rejoin'): Promise<Sandbox> {
+  private async joined(found: ContainerInspectInfo, action: 'join' | 'rejoin'): Promise<Sandbox> {
     const address = (found.Config.Labels as Labels)[labels.address];
     const sandbox = this.noted(found);
     if (!this.interfaces || address === undefined || !found.State.Running) return sandbox;
     const isRunning = async () => (await this.inspect(found.Id))?.State.Running === true;
     try {
-      await this.interfaces[how](found.State.Pid, address, isRunning);
+      await this.interfaces[action](found.State.Pid, address, isRunning);
     } catch (error) {
       await this.remove(found.Id).catch(() => {});
       return startFailed(error);

@@ -36,8 +36,8 @@ export class BackendNames {
     this.#left = reused ? reused.#left : new Set();
     this.#countBefore = reused ? reused.#count : 0;
     this.#count = this.#countBefore;
-    const had = new Set([...this.#earlier.values(), ...this.#left]);
-    this.#free = Array.from({ length: this.#count }, (_, i) => i).filter((one) => !had.has(one));
+    const known = new Set([...this.#earlier.values(), ...this.#left]);
+    this.#free = Array.from({ length: this.#count }, (_, i) => i).filter((index) => !known.has(index));
   }
 
   /** Recovers the assignment from the HAProxy configuration that an earlier agent left. */
@@ -65,7 +65,7 @@ export class BackendNames {
     const isReloaded = this.#count > this.#countBefore;
     if (isReloaded)
       this.#count = Math.max(this.#count, used.size + Math.max(SPARE_MIN, Math.ceil(used.size * SPARE_SHARE)));
-    const left = isReloaded ? [] : [...this.#left, ...this.#earlier.values()].filter((one) => !used.has(one));
+    const left = isReloaded ? [] : [...this.#left, ...this.#earlier.values()].filter((index) => !used.has(index));
     this.#left = new Set(left);
     return Array.from({ length: this.#count }, (_, number) => number)
       .filter((number) => !used.has(number))

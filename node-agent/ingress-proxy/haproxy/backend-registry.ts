@@ -65,9 +65,9 @@ export class BackendRegistry {
   all(): ReadonlyMap<string, ProxyBackend> {
     const spare = this.names
       .spare()
-      .map(({ name, ...whose }): [string, ProxyBackend] => [
+      .map(({ name, ...ownership }): [string, ProxyBackend] => [
         name,
-        { ...whose, lines: PLAIN_LINES, servers: new Map() },
+        { ...ownership, lines: PLAIN_LINES, servers: new Map() },
       ]);
     return new Map([...this.backends, ...spare]);
   }
@@ -80,7 +80,7 @@ export class BackendRegistry {
     }
     const targets = action.targets.filter(({ weight }) => weight > 0);
     return (
-      waysOf(targets, (target, index) => this.#target(source, target, index)) ?? {
+      weightedTargetsOf(targets, (target, index) => this.#target(source, target, index)) ?? {
         backend: this.#filteredAnswer(source, 'answer', NO_TARGET),
       }
     );
@@ -89,7 +89,7 @@ export class BackendRegistry {
   /** Routes raw TCP connections. A target without a pool gets a backend without servers. */
   tcp(targets: readonly WeightedTarget[]): Pick<RuleRoute, 'backend' | 'split'> {
     return (
-      waysOf(
+      weightedTargetsOf(
         targets.filter(({ weight }) => weight > 0),
         (target) => this.#tcpBackend(target),
       ) ?? { backend: this.#tcpBackend() }
@@ -192,7 +192,7 @@ export class BackendRegistry {
 }
 
 /** Returns undefined if there is no target. */
-function waysOf(
+function weightedTargetsOf(
   targets: readonly WeightedTarget[],
   backendOf: (target: WeightedTarget, index: number) => string,
 ): Pick<RuleRoute, 'backend' | 'split'> | undefined {
@@ -247,7 +247,8 @@ function cookieLine(affinity: NonNullable<BackendPool['affinity']>): string {
     ...(isSecure ? ['Secure'] : []),
     ...(sameSite ? [`SameSite=${sameSite}`] : []),
   ];
-  return [`cookie ${quoted(cookie)} insert indirect httponly`, ...attributes.map((one) => `attr ${quoted(one)}`)].join(
-    ' ',
-  );
+  return [
+    `cookie ${quoted(cookie)} insert indirect httponly`,
+    ...attributes.map((attribute) => `attr ${quoted(attribute)}`),
+  ].join(' ');
 }

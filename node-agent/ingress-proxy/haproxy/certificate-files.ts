@@ -18,7 +18,7 @@ export function certificateTexts({ certificates, listeners }: RoutingTable, own:
     if (caBundle === undefined) continue;
     texts.set(clientsFile(caBundle), caBundle);
     if (name.requested?.revoked) texts.set(revokedFile(caBundle), name.requested.revoked);
-    for (const file of plainFilesOf(name)) texts.set(askingFile(file, caBundle), texts.get(file) ?? own);
+    for (const file of plainFilesOf(name)) texts.set(clientAuthFile(file, caBundle), texts.get(file) ?? own);
   }
   return texts;
 }
@@ -42,7 +42,7 @@ const clientsFile = (caBundle: string): string => `${hash('sha256', caBundle).sl
 /**
  * One certificate may be used for a name with client authentication and for one without. HAProxy needs a file for each.
  */
-const askingFile = (file: string, clients: string): string => `${clientsFile(clients)}.${file}`;
+const clientAuthFile = (file: string, clients: string): string => `${clientsFile(clients)}.${file}`;
 
 /** On the runtime socket, an empty line ends the payload. */
 const withoutEmptyLines = (text: string): string => text.replaceAll(/\n{2,}/g, '\n');
@@ -59,14 +59,19 @@ export function certificateList(serves: TlsService): Map<string, readonly string
   const names = ignoresInvalidClientCertificates(serves) ? serves.names : serves.names.map(uninvited);
   const list = new Map<string, string[]>();
   const any = names.find(({ name }) => name === '');
-  for (const file of any?.certificates?.length ? filesOf(any) : []) list.set(file, [...askingOf(any!), NO_NAME]);
+  for (const file of any?.certificates?.length ? filesOf(any) : [])
+    list.set(file, [...clientAuthOptions(any!), NO_NAME]);
   if (list.size === 0 && (any || otherNames === 'serve')) list.set(OWN_CERTIFICATE, [NO_NAME]);
   const ended = names.filter(({ name, mode }) => name !== '' && mode !== 'passthrough');
-  for (const one of ended) {
-    const below = one.name.startsWith('*.') ? ended.filter(({ name }) => isBelow(name, one.name)) : [];
-    for (const file of filesOf(one)) {
+  for (const entry of ended) {
+    const below = entry.name.startsWith('*.') ? ended.filter(({ name }) => isBelow(name, entry.name)) : [];
+    for (const file of filesOf(entry)) {
       const others = below.filter((other) => !filesOf(other).includes(file));
-      list.set(file, [...(list.get(file) ?? askingOf(one)), one.name, ...others.map(({ name }) => `!${name}`)]);
+      list.set(file, [
+        ...(list.get(file) ?? clientAuthOptions(entry)),
+        entry.name,
+        ...others.map(({ name }) => `!${name}`),
+      ]);
     }
   }
   return list;
@@ -76,7 +81,7 @@ const uninvited = (name: ServerName): ServerName =>
   name.invited === undefined ? name : { ...name, invited: undefined };
 
 /** The client certificate options, which precede the names. */
-function askingOf(name: ServerName): readonly string[] {
+function clientAuthOptions(name: ServerName): readonly string[] {
   const caBundle = caBundleOf(name);
   const verify = name.clients === undefined ? 'optional' : 'required';
   if (caBundle === undefined) return [];
@@ -89,7 +94,7 @@ const plainFilesOf = ({ certificates = [] }: ServerName): readonly string[] =>
 
 function filesOf(name: ServerName): readonly string[] {
   const caBundle = caBundleOf(name);
-  return plainFilesOf(name).map((file) => (caBundle === undefined ? file : askingFile(file, caBundle)));
+  return plainFilesOf(name).map((file) => (caBundle === undefined ? file : clientAuthFile(file, caBundle)));
 }
 
 const isBelow = (name: string, wildcard: string): boolean => name !== wildcard && name.endsWith(wildcard.slice(1));

@@ -56,7 +56,9 @@ export const listenAddressesOf = (
   { address, port }: Pick<ProxyListener, 'address' | 'port'>,
   { addresses, ports }: Pick<ProxyNodeContext, 'addresses' | 'ports'>,
 ): string[] =>
-  (address === undefined ? addresses : [address]).map((one) => socketAddressText(one, ports?.[port] ?? port));
+  (address === undefined ? addresses : [address]).map((listenAddress) =>
+    socketAddressText(listenAddress, ports?.[port] ?? port),
+  );
 
 const EVERYWHERE = ['0.0.0.0', '::'];
 
@@ -70,10 +72,12 @@ export function podListenAddressesOf(
 ): string[] {
   if (podsAddress === undefined || address !== undefined) return [];
   const own = ports?.[port] ?? port;
-  const isPresent = addresses.some((one) => one === podsAddress || EVERYWHERE.includes(one));
+  const isPresent = addresses.some(
+    (listenAddress) => listenAddress === podsAddress || EVERYWHERE.includes(listenAddress),
+  );
   return [...new Set([own, port])]
-    .filter((one) => !(isPresent && one === own))
-    .map((one) => socketAddressText(podsAddress, one));
+    .filter((listenAddress) => !(isPresent && listenAddress === own))
+    .map((candidate) => socketAddressText(podsAddress, candidate));
 }
 
 /** `names` assigns backends to pools. Derive it from that of the last table to avoid a reload. */
@@ -94,7 +98,7 @@ export function compileTable(
     const addresses = [
       ...listenAddressesOf(listener, nodeContext),
       ...podListenAddressesOf(listener, nodeContext),
-    ].filter((one) => !nodeContext.taken?.has(one));
+    ].filter((candidate) => !nodeContext.taken?.has(candidate));
     const hasSubrequests = takesSubrequests(listener);
     if (addresses.length === 0 && !hasSubrequests) return [];
     const accepting = indented(proxyProtocolLines(settings));
@@ -141,8 +145,8 @@ export function compileTable(
   const scripts = new Map([...used.map((file) => [file, sources[file]] as const), ...guards.scripts]);
   const global = globalLines(nodeContext, {
     missing: registry.answer({ status: 404, reason: 'no-route' }),
-    asksClients: table.listeners.some(({ serves }) => asksClients(serves)),
-    headerBytes: Object.values(table.pools).reduce((most, pool) => Math.max(most, pool.headerBytesMax ?? 0), 0),
+    asksClients: table.listeners.some(({ serves }) => requestsClientCertificates(serves)),
+    headerBytes: Object.values(table.pools).reduce((max, pool) => Math.max(max, pool.headerBytesMax ?? 0), 0),
     scripts: [...scripts.keys()],
   });
   return {
@@ -211,11 +215,11 @@ function tlsOptions(listener: string, serves: HttpService | TlsService): string 
   return [
     ` ssl crt-list ${listener}.list alpn h2,http/1.1`,
     ...(serves.otherNames === 'refuse' ? ['strict-sni'] : []),
-    ...(asksClients(serves) ? ['no-tls-tickets'] : []),
+    ...(requestsClientCertificates(serves) ? ['no-tls-tickets'] : []),
     ...(ignoresInvalidClientCertificates(serves) ? ['ca-ignore-err all crt-ignore-err all'] : []),
   ].join(' ');
 }
 
 /** A client could resume one server name's session under another, so such listeners disable resumption. */
-const asksClients = (serves: ProxyListener['serves']): boolean =>
+const requestsClientCertificates = (serves: ProxyListener['serves']): boolean =>
   serves.protocol === 'TLS' && serves.names.some(({ clients, requested }) => (clients ?? requested) !== undefined);

@@ -22,7 +22,7 @@ export function drawnBy(split: Split): [string, string][] {
   return split.flatMap(({ backend, upTo }) => {
     const digits = firstDigits(from, upTo);
     from = upTo;
-    return digits.map((one): [string, string] => [one, backend]);
+    return digits.map((digit): [string, string] => [digit, backend]);
   });
 }
 

@@ -26,9 +26,14 @@ export function withUpdatedEndpoints(
   if (ids.length !== Object.keys(before.pools).length) return undefined;
   const moved = new Map<string, BackendPool>();
   for (const id of ids) {
-    const [one, next] = [before.pools[id], table.pools[id]!];
-    if (one === next) continue;
-    if (!one || !differsOnlyInEndpoints(one, next) || !isSoundPool([id, one]) || !isSoundPool([id, next]))
+    const [previous, next] = [before.pools[id], table.pools[id]!];
+    if (previous === next) continue;
+    if (
+      !previous ||
+      !differsOnlyInEndpoints(previous, next) ||
+      !isSoundPool([id, previous]) ||
+      !isSoundPool([id, next])
+    )
       return undefined;
     moved.set(id, next);
   }
@@ -42,5 +47,5 @@ export function withUpdatedEndpoints(
 const textOf = (nodeContext: ProxyNodeContext): string =>
   JSON.stringify({ ...nodeContext, taken: [...(nodeContext.taken ?? [])] });
 
-const differsOnlyInEndpoints = (one: BackendPool, next: BackendPool): boolean =>
-  JSON.stringify({ ...one, ends: [] }) === JSON.stringify({ ...next, ends: [] });
+const differsOnlyInEndpoints = (previous: BackendPool, next: BackendPool): boolean =>
+  JSON.stringify({ ...previous, ends: [] }) === JSON.stringify({ ...next, ends: [] });

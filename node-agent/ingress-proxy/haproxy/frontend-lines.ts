@@ -110,7 +110,7 @@ function trustedProxyLines(ranges: readonly string[]): string[] {
 
 const hasRedirects = (hosts: readonly VirtualHost[]): boolean =>
   hosts.some(({ rules, otherwise }) =>
-    [otherwise, ...rules.map(({ action }) => action)].some((one) => one?.kind === 'redirect'),
+    [otherwise, ...rules.map(({ action }) => action)].some((action) => action?.kind === 'redirect'),
   );
 
 /** These lines follow the route lookup. */

@@ -22,15 +22,18 @@ const isPlain = (key: string): boolean => /^[\w./*?|:-]+$/.test(key);
 export function mapsChange(changes: readonly MapChange[]): RuntimeCommand[] {
   const differing = changes.filter(([, before, after]) => !isSame(before, after));
   const singles = differing.map((change) => singleKeys(change));
-  if (!singles.every((one) => one !== undefined)) return differing.flatMap(wholeMap);
+  if (!singles.every((single) => single !== undefined)) return differing.flatMap(replaceMap);
   const isNames = ({ file }: SingleKeys) => NAMES.test(file);
-  const [names, others] = [singles.filter(isNames), singles.filter((one) => !isNames(one))];
+  const [names, others] = [singles.filter(isNames), singles.filter((single) => !isNames(single))];
   return [...[...others, ...names].flatMap(({ come }) => come), ...[...names, ...others].flatMap(({ gone }) => gone)];
 }
 
 function isSame(before: TextMap, after: TextMap): boolean {
-  const [one, other] = [[...before], [...after]];
-  return one.length === other.length && one.every(([key, value], i) => key === other[i]![0] && value === other[i]![1]);
+  const [previous, other] = [[...before], [...after]];
+  return (
+    previous.length === other.length &&
+    previous.every(([key, value], i) => key === other[i]![0] && value === other[i]![1])
+  );
 }
 
 interface SingleKeys {
@@ -61,7 +64,7 @@ function singleKeys([file, before, after]: MapChange): SingleKeys | undefined {
 }
 
 /** Replaces the map atomically. */
-const wholeMap = ([file, , after]: MapChange): RuntimeCommand[] => [
+const replaceMap = ([file, , after]: MapChange): RuntimeCommand[] => [
   { text: `prepare map ${file}` },
   ...chunksOf(mapLines(after)).map((payload) => ({ text: `add map ${NEWEST} ${file}`, payload })),
   { text: `commit map ${NEWEST} ${file}` },

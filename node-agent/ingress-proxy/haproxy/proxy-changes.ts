@@ -14,8 +14,10 @@ export function runtimeChange(before: ProxyFiles, after: ProxyFiles): RuntimeCha
   if (!isEqual(before.lines, after.lines)) return undefined;
   if (!hasSameKeys(before.backends, after.backends) || !hasSameKeys(before.maps, after.maps)) return undefined;
   if (!hasSameKeys(before.lists, after.lists) || !keepsTexts(before.certificates, after.certificates)) return undefined;
-  const backends = changedIn(before.backends, after.backends).map(([name, one, next]) => serverChange(name, one, next));
-  const lists = changedIn(before.lists, after.lists).map(([file, one, next]) => listChange(file, one, next));
+  const backends = changedIn(before.backends, after.backends).map(([name, previous, next]) =>
+    serverChange(name, previous, next),
+  );
+  const lists = changedIn(before.lists, after.lists).map(([file, previous, next]) => listChange(file, previous, next));
   if ([...backends, ...lists].some((part) => part === undefined)) return undefined;
   const servers = backends.flatMap((part) => part ?? []);
   const gone = servers.flatMap((change) => change.gone);
@@ -32,18 +34,18 @@ export function runtimeChange(before: ProxyFiles, after: ProxyFiles): RuntimeCha
   return { commands, gone };
 }
 
-const isEqual = (one: unknown, other: unknown): boolean =>
-  one === other || JSON.stringify(one) === JSON.stringify(other);
+const isEqual = (first: unknown, other: unknown): boolean =>
+  first === other || JSON.stringify(first) === JSON.stringify(other);
 
 /** Compares by identity. */
 const changedIn = <Value>(before: ReadonlyMap<string, Value>, after: ReadonlyMap<string, Value>) =>
   [...after].flatMap(([key, next]): [string, Value, Value][] => {
-    const one = before.get(key)!;
-    return one === next ? [] : [[key, one, next]];
+    const previous = before.get(key)!;
+    return previous === next ? [] : [[key, previous, next]];
   });
 
-const hasSameKeys = (one: ReadonlyMap<string, unknown>, other: ReadonlyMap<string, unknown>): boolean =>
-  one.size === other.size && [...one.keys()].every((key) => other.has(key));
+const hasSameKeys = (first: ReadonlyMap<string, unknown>, other: ReadonlyMap<string, unknown>): boolean =>
+  first.size === other.size && [...first.keys()].every((key) => other.has(key));
 
 const keepsTexts = (before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): boolean =>
   [...before].every(([file, text]) => (after.get(file) ?? text) === text);
@@ -80,8 +82,8 @@ function serverChange(name: string, before: ProxyBackend, after: ProxyBackend): 
   const stays = [...before.servers].filter(([server]) => after.servers.has(server));
   const isSame = ([server, { options }]: readonly [string, ProxyServer]) =>
     after.servers.get(server)!.options === options;
-  const [come, gone] = [missingIn(before.servers, after.servers), missingIn(after.servers, before.servers)];
-  if (!stays.every(isSame) || (after.isFixed && come.length + gone.length > 0)) return undefined;
+  const [added, gone] = [missingIn(before.servers, after.servers), missingIn(after.servers, before.servers)];
+  if (!stays.every(isSame) || (after.isFixed && added.length + gone.length > 0)) return undefined;
   const weigh = ([server, { weight }]: readonly [string, ProxyServer]) => ({
     text: `set server ${name}/${server} weight ${weight}`,
   });
@@ -91,10 +93,10 @@ function serverChange(name: string, before: ProxyBackend, after: ProxyBackend): 
   return {
     commands: [
       // A recently removed server may still exist, in maintenance mode.
-      ...come.flatMap((one) => [
-        { text: `add server ${name}/${serverLine(...one)}` },
-        weigh(one),
-        { text: `set server ${name}/${one[0]} state ready` },
+      ...added.flatMap((server) => [
+        { text: `add server ${name}/${serverLine(...server)}` },
+        weigh(server),
+        { text: `set server ${name}/${server[0]} state ready` },
       ]),
       ...others.map(weigh),
     ],

@@ -67,7 +67,7 @@ function configText({ lines, backends }: ProxyFiles): string {
   const sections = [...backends].flatMap(([name, { lines: own, servers, isTcp, pool }]) => [
     `backend ${name}${isTcp ? ' from tcp' : ''}${pool === undefined ? '' : ` # ${pool}`}`,
     ...own.map((line) => `  ${line}`),
-    ...[...servers].map(([server, one]) => `  server ${serverLine(server, one)} weight ${one.weight}`),
+    ...[...servers].map(([server, entry]) => `  server ${serverLine(server, entry)} weight ${entry.weight}`),
   ]);
   return linesText([...lines, ...sections]);
 }

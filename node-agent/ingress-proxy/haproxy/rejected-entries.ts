@@ -38,7 +38,7 @@ export class RejectedEntries {
   note(message: string, config: string, table: RoutingTable): boolean {
     const before = this.#parts.size;
     const rules = rulesOf(table);
-    for (const id of culpritsIn(message, config.split('\n'))) {
+    for (const id of findRejectedEntries(message, config.split('\n'))) {
       const rule = rules.get(id);
       if (rule) this.#parts.set(id, { source: rule.source, text: textOf(table, rule) });
       else if (id in table.certificates) this.#parts.set(id, { source: holdersOf(table, id), text: '' });
@@ -88,7 +88,7 @@ function textOf({ pools }: RoutingTable, rule: ProxyRule): string {
 }
 
 /** HAProxy reports each error in its own alert. User text may appear in an alert, but only after the location. */
-function culpritsIn(message: string, lines: readonly string[]): string[] {
+function findRejectedEntries(message: string, lines: readonly string[]): string[] {
   const alerts = message.split(/^(?=\[)/m).filter((text) => text.startsWith('[ALERT]'));
   return alerts.flatMap((text) => {
     const number = new RegExp(`${CONFIG_FILE}:(\\d+)`).exec(text)?.[1];
@@ -106,6 +106,6 @@ function ruleAt(lines: readonly string[]): string | undefined {
 /** `certificate of a.example`. */
 function holdersOf({ listeners }: RoutingTable, id: string): string {
   const names = listeners.flatMap(({ serves }) => (serves.protocol === 'TLS' ? serves.names : []));
-  const held = names.filter((one) => one.certificates?.includes(id)).map(({ name }) => name || 'any other host');
+  const held = names.filter((entry) => entry.certificates?.includes(id)).map(({ name }) => name || 'any other host');
   return `certificate of ${[...new Set(held)].slice(0, HOLDERS_MAX).join(', ')}`;
 }

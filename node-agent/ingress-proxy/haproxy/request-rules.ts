@@ -39,23 +39,24 @@ export function requestRules(
   wayOf: (rule: ProxyRule | undefined, host: VirtualHost) => RuleRoute | undefined,
 ): RequestRules {
   const file = (name: string) => `${listener}.${name}.map`;
-  const [names, one, any, paths, drawn] = Array.from({ length: 5 }, () => new Map<string, string>());
+  const [names, oneLabel, any, paths, drawn] = Array.from({ length: 5 }, () => new Map<string, string>());
   const chain: string[] = [];
   for (const host of [...hosts].sort((a, b) => b.name.length - a.name.length)) {
     const key = hostKey(host);
     const suffix = host.name.slice(1);
-    if (host.name.startsWith('*')) put(host.labels === 'any' ? any! : one!, suffix, key);
-    else if (host.name) put(names!, host.name, key);
+    if (host.name.startsWith('*')) setIfAbsent(host.labels === 'any' ? any! : oneLabel!, suffix, key);
+    else if (host.name) setIfAbsent(names!, host.name, key);
     const ways = [...host.rules, undefined].flatMap((rule) => {
       const way = wayOf(rule, host);
       const id = rule?.id ?? key;
-      for (const [numbers, backend] of way?.split ? drawnBy(way.split) : []) put(drawn!, `${id}:${numbers}`, backend);
+      for (const [numbers, backend] of way?.split ? drawnBy(way.split) : [])
+        setIfAbsent(drawn!, `${id}:${numbers}`, backend);
       return way ? [{ rule, hit: hitText(id, way) }] : [];
     });
-    if (host.rules.every(asksForPathAlone))
+    if (host.rules.every(matchesPathOnly))
       for (const { rule, hit } of ways) {
         const { kind, value } = rule?.path ?? { kind: 'prefix', value: '/' };
-        put(paths!, `${key}${kind === 'exact' ? `${value}${END}` : slashed(value)}`, hit);
+        setIfAbsent(paths!, `${key}${kind === 'exact' ? `${value}${END}` : withTrailingSlash(value)}`, hit);
       }
     else
       for (const { rule, hit } of ways)
@@ -65,7 +66,7 @@ export function requestRules(
   }
   return {
     lines: [
-      ...(isHostUsed || chain.length > 0 || one!.size + any!.size > 0
+      ...(isHostUsed || chain.length > 0 || oneLabel!.size + any!.size > 0
         ? [...hostLines(file), pathLine('var(txn.host)', file('path'))]
         : [
             pathLine(`${REQUESTED_HOST},map_str(${file('host')},-)`, file('path')),
@@ -76,7 +77,7 @@ export function requestRules(
     ],
     maps: new Map([
       [file('host'), names!],
-      [file('one'), one!],
+      [file('one'), oneLabel!],
       [file('any'), any!],
       [file('path'), paths!],
       [file('drawn'), drawn!],
@@ -85,7 +86,7 @@ export function requestRules(
 }
 
 /** The first entry wins, as with rules that are tried in order. */
-function put(map: Map<string, string>, key: string, value: string): void {
+function setIfAbsent(map: Map<string, string>, key: string, value: string): void {
   if (!map.has(key)) map.set(key, value);
 }
 
@@ -96,12 +97,12 @@ export const hostKey = ({ name, labels }: HostPattern): string => (labels === 'a
 export const REQUESTED_HOST = 'req.fhdr(host),host_only,lower,rtrim(.)';
 
 /** The trailing slash keeps `/foo` from matching `/foobar/`. */
-const slashed = (path: string): string => (path.endsWith('/') ? path : `${path}/`);
+const withTrailingSlash = (path: string): string => (path.endsWith('/') ? path : `${path}/`);
 
 const hitText = (id: string, { backend, split, toHttps = '-', flags = [] }: RuleRoute): string =>
   [id, split ? DRAWN : backend, toHttps, flags.map((flag) => FLAGS[flag]).join('') || '-'].join('|');
 
-const asksForPathAlone = ({ path, method, headers, query, cookies }: ProxyRule): boolean =>
+const matchesPathOnly = ({ path, method, headers, query, cookies }: ProxyRule): boolean =>
   path.kind !== 'regex' && !path.ignoresCase && !method && !headers?.length && !query?.length && !cookies?.length;
 
 const notFound = (name: string): string => `if !{ var(txn.${name}) -m found }`;

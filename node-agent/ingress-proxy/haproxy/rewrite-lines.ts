@@ -59,10 +59,12 @@ export function redirectLines(
   const name = host === undefined ? `%[${REQUESTED_HOST}]` : plainFormat(host);
   const to = (shown: string) =>
     `http-request redirect code ${status} location ${quoted(`${scheme ?? '%[var(txn.scheme)]'}://${name}${shown}%[pathq]`)}`;
-  const schemes = (['http', 'https'] as const).filter((one) => !scheme && port && ownPorts[one] === portOf(port));
+  const schemes = (['http', 'https'] as const).filter(
+    (candidate) => !scheme && port && ownPorts[candidate] === portOf(port),
+  );
   return [
     ...(path ? [...spellingLines(matched), ...rewriteLines(matched, path)] : []),
-    ...schemes.map((one) => `${to('')} if { var(txn.scheme) -m str ${one} }`),
+    ...schemes.map((candidate) => `${to('')} if { var(txn.scheme) -m str ${candidate} }`),
     to(shownPort),
   ];
 }

@@ -52,7 +52,7 @@ export function passedTls(
     return inner(isEnded(name) ? terminatedId(listener) : listener);
   };
   const isHello = '{ req.ssl_hello_type 1 }';
-  const found = waysByName(`${listener}.passed`, serves.names, wayOf, 'req.ssl_sni', isHello);
+  const found = routesByName(`${listener}.passed`, serves.names, wayOf, 'req.ssl_sni', isHello);
   return {
     lines: [
       `frontend ${listener}.passed from tcp`,
@@ -80,7 +80,7 @@ export function terminatedTls(
   const id = terminatedId(listener);
   const ways = new DrawnWays(registry);
   const isReady = '{ always_true }';
-  const found = waysByName(id, names, ({ targets = [] }) => ways.nameOf(targets), 'ssl_fc_sni', isReady);
+  const found = routesByName(id, names, ({ targets = [] }) => ways.nameOf(targets), 'ssl_fc_sni', isReady);
   return {
     lines: [
       `frontend ${id} from tcp`,
@@ -95,7 +95,7 @@ export function terminatedTls(
 }
 
 /** The most specific name wins. `sni` is the HAProxy fetch for the connection's server name. */
-function waysByName(
+function routesByName(
   id: string,
   names: readonly ServerName[],
   wayOf: (name: ServerName) => string,
@@ -103,10 +103,10 @@ function waysByName(
   isReady: string,
 ): TcpFrontend {
   const file = (name: string) => `${id}-${name}.map`;
-  const [exact, one, below] = Array.from({ length: 3 }, () => new Map<string, string>());
+  const [exact, oneLabel, below] = Array.from({ length: 3 }, () => new Map<string, string>());
   for (const name of names.toSorted((a, b) => b.name.length - a.name.length)) {
     if (!name.name) continue;
-    const map = name.name.startsWith('*') ? (name.labels === 'any' ? below! : one!) : exact!;
+    const map = name.name.startsWith('*') ? (name.labels === 'any' ? below! : oneLabel!) : exact!;
     map.set(name.name.replace('*', ''), wayOf(name));
   }
   const isOpen = `if ${isReady} !{ var(txn.backend) -m found }`;
@@ -122,7 +122,7 @@ function waysByName(
     ],
     maps: new Map([
       [file('exact'), exact!],
-      [file('one'), one!],
+      [file('one'), oneLabel!],
       [file('any'), below!],
     ]),
   };

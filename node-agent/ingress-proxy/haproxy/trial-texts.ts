@@ -29,6 +29,8 @@ export function trialTexts(
 
 /** The client certificates for backends. Server lines name them, so HAProxy reads them regardless of the lists. */
 function shownToPods({ backends }: ProxyFiles): string[] {
-  const options = [...backends.values()].flatMap(({ servers }) => [...servers.values()].map((one) => one.options));
+  const options = [...backends.values()].flatMap(({ servers }) =>
+    [...servers.values()].map((server) => server.options),
+  );
   return options.flatMap((text) => / crt (\S+)/.exec(text)?.[1] ?? []);
 }

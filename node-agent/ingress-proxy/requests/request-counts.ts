@@ -52,7 +52,7 @@ export class RequestCounts {
     times.count++;
     times.seconds += seconds;
     times.bytes += bytes;
-    const bound = BOUNDS.findIndex((one) => seconds <= one);
+    const bound = BOUNDS.findIndex((limit) => seconds <= limit);
     if (bound >= 0) times.within[bound]!++;
   }
 }

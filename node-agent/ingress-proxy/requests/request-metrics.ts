@@ -72,10 +72,10 @@ function serviceOf(pools: RoutingTable['pools'], action: ProxyAction): string {
  */
 function timesByLabels({ times }: RequestCounts, rules: ReadonlyMap<string, Labels>): ReadonlyMap<string, RuleTimes> {
   const sums = new Map<string, RuleTimes>();
-  for (const [rule, one] of times) {
+  for (const [rule, histogram] of times) {
     const labels = labelText(rules.get(rule)!);
     const before = sums.get(labels);
-    sums.set(labels, before ? sumOf(before, one) : one);
+    sums.set(labels, before ? sumOf(before, histogram) : histogram);
   }
   return sums;
 }
@@ -90,7 +90,7 @@ const sumOf = (a: RuleTimes, b: RuleTimes): RuleTimes => ({
 function timesText(times: ReadonlyMap<string, RuleTimes>): string {
   if (times.size === 0) return '';
   const name = `${PREFIX}_request_duration_seconds`;
-  const lines = Array.from(times, ([labels, one]) => ruleText(name, labels, one));
+  const lines = Array.from(times, ([labels, histogram]) => ruleText(name, labels, histogram));
   const sent = Array.from(times, ([labels, { bytes }]) => `${PREFIX}_response_size_sum{${labels}} ${bytes}\n`);
   return [
     `# HELP ${name} The time from the complete request to the complete response.\n# TYPE ${name} histogram\n`,

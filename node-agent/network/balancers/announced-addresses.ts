@@ -99,9 +99,10 @@ export class AnnouncedAddresses {
 }
 
 const interfaces = () =>
-  Object.entries(networkInterfaces()).flatMap(([device, list = []]) => list.map((one) => ({ device, ...one })));
+  Object.entries(networkInterfaces()).flatMap(([device, list = []]) => list.map((entry) => ({ device, ...entry })));
 
-const deviceWith = (address: string): string | undefined => interfaces().find((one) => one.address === address)?.device;
+const deviceWith = (address: string): string | undefined =>
+  interfaces().find((entry) => entry.address === address)?.device;
 
 /** Returns the interface whose subnet contains the address, or else the one with the machine's own address. */
 function deviceFor(address: string, machine: readonly string[]): string | undefined {
@@ -111,5 +112,5 @@ function deviceFor(address: string, machine: readonly string[]): string | undefi
     return range !== undefined && range.bits < 32 && containsIp(range, ip);
   };
   const all = interfaces();
-  return (all.find(({ cidr }) => isBeside(cidr)) ?? all.find((one) => machine.includes(one.address)))?.device;
+  return (all.find(({ cidr }) => isBeside(cidr)) ?? all.find((entry) => machine.includes(entry.address)))?.device;
 }

@@ -46,9 +46,9 @@ export class NftHostPorts implements HostPorts {
   }
 
   close(sandbox: string): boolean {
-    const had = this.#open.delete(sandbox);
-    if (had) this.#isLoaded = false;
-    return had;
+    const wasOpen = this.#open.delete(sandbox);
+    if (wasOpen) this.#isLoaded = false;
+    return wasOpen;
   }
 
   apply(): Promise<void> {

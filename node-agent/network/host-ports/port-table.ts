@@ -40,7 +40,7 @@ function rulesOf(port: PortMapping, address: string): readonly string[] {
 export function portTableText(table: string, open: readonly OpenPorts[]): string {
   const rules = open
     .toReversed()
-    .flatMap(({ addresses, ports }) => ports.flatMap((port) => addresses.flatMap((one) => rulesOf(port, one))));
+    .flatMap(({ addresses, ports }) => ports.flatMap((port) => addresses.flatMap((address) => rulesOf(port, address))));
   return `table inet ${table} {
   chain ports {
     ip6 daddr ::1 return

@@ -206,8 +206,8 @@ export class ClusterNetwork {
   }
 }
 
-const isSame = (one: OwnRanges, other: OwnRanges | undefined): boolean =>
-  one.pods === other?.pods && one.pods6 === other.pods6 && one.services6 === other.services6;
+const isSame = (ranges: OwnRanges, other: OwnRanges | undefined): boolean =>
+  ranges.pods === other?.pods && ranges.pods6 === other.pods6 && ranges.services6 === other.services6;
 
 async function mtuAt(machine: string | undefined): Promise<number> {
   const [name] =

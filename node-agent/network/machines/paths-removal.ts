@@ -44,21 +44,23 @@ export async function removeRange(clusterId: string, text: string): Promise<void
     [tunnelEnd(range), wireguardDevice(mark)],
   ] as const;
   for (const [address, device] of links)
-    await runExecutable('ip', [flag, 'addr', 'del', `${address}/${bits}`, 'dev', device]).catch(ignored);
+    await runExecutable('ip', [flag, 'addr', 'del', `${address}/${bits}`, 'dev', device]).catch(ignoreError);
 }
 
 export async function removeTunnels(clusterId: string): Promise<void> {
   const mark = markOf(clusterId);
   for (const device of [tunnelDevice(mark), wireguardDevice(mark)])
-    await runExecutable('ip', ['link', 'del', device]).catch(ignored);
+    await runExecutable('ip', ['link', 'del', device]).catch(ignoreError);
   await removeInterfaceForwardRules(wireguardDevice(mark));
 }
 
 async function removeRoutes(flag: string, metric: number): Promise<void> {
   const ours = ['proto', String(PROTOCOL)];
-  const listed = await runExecutable('ip', [flag, 'route', 'show', ...ours]).catch(ignored);
+  const listed = await runExecutable('ip', [flag, 'route', 'show', ...ours]).catch(ignoreError);
   for (const destination of destinationsIn(listed, metric))
-    await runExecutable('ip', [flag, 'route', 'del', destination, ...ours, 'metric', String(metric)]).catch(ignored);
+    await runExecutable('ip', [flag, 'route', 'del', destination, ...ours, 'metric', String(metric)]).catch(
+      ignoreError,
+    );
 }
 
-const ignored = () => '';
+const ignoreError = () => '';

@@ -63,7 +63,7 @@ export function leadersIn(dump: string): Map<string, string> {
 const isAlive = (metS = 0, nowS: number): boolean => nowS - metS < ALIVE_S;
 
 const isSame = (some: readonly string[], others: readonly string[]): boolean =>
-  some.length === others.length && some.every((one) => others.includes(one));
+  some.length === others.length && some.every((item) => others.includes(item));
 
 function rowsIn(dump: string) {
   const lines = dump.trim().split('\n').slice(1);

@@ -38,7 +38,7 @@ export class Wireguard {
    */
   static async open(device: string, mtuBytes: number, clock: Clock): Promise<Wireguard | undefined> {
     if (!findExecutable('wg')) return undefined;
-    const key = (await keyOf(device)) ?? (await make(device).then(() => keyOf(device), ignored));
+    const key = (await keyOf(device)) ?? (await make(device).then(() => keyOf(device), ignoreError));
     return key === undefined ? undefined : new Wireguard(device, key, mtuBytes - MORE_BYTES, clock);
   }
 
@@ -77,7 +77,7 @@ export class Wireguard {
   }
 }
 
-const ignored = () => undefined;
+const ignoreError = () => undefined;
 
 async function keyOf(device: string): Promise<string | undefined> {
   const shown = await runExecutable('wg', ['show', device, 'public-key']).catch(() => '');
@@ -86,7 +86,7 @@ async function keyOf(device: string): Promise<string | undefined> {
 
 /** Creates the interface with the kernel module, or else with Debian's `wireguard-go`. */
 async function make(device: string): Promise<void> {
-  await runExecutable('ip', ['link', 'del', device]).catch(ignored); // A previous agent may have crashed during setup.
+  await runExecutable('ip', ['link', 'del', device]).catch(ignoreError); // A previous agent may have crashed during setup.
   const inKernel = ['link', 'add', 'name', device, 'type', 'wireguard'];
   await runExecutable('ip', inKernel).catch(() => runExecutable('wireguard-go', [device]));
   // `wg` reads keys only from files.

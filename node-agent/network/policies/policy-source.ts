@@ -69,9 +69,9 @@ export class PolicySource {
       return last ? [[uid, last] as const] : [];
     });
     this.#lastListed = new Map(listed);
-    return held.map((one) => {
-      const last = this.#lastListed.get(one.uid) ?? ISOLATED;
-      return { ...one, fallback: { ...(last.in && { in: [] }), ...(last.out && { out: [] }) } };
+    return held.map((item) => {
+      const last = this.#lastListed.get(item.uid) ?? ISOLATED;
+      return { ...item, fallback: { ...(last.in && { in: [] }), ...(last.out && { out: [] }) } };
     });
   }
 }

@@ -52,7 +52,7 @@ export class MachinePorts {
     const isOwn = ({ name, protocol, port }: ServiceItem['ports'][number]) =>
       slices.some(
         ({ ports, ends }) =>
-          ports.some((one) => one.name === name && one.protocol === protocol && one.port === port) &&
+          ports.some((item) => item.name === name && item.protocol === protocol && item.port === port) &&
           ends.some(({ addresses }) => this.parts.addresses.includes(addresses[0] ?? '')),
       );
     this.#takenOf.set(key, taken.filter((port) => !isOwn(port)).map(portText));

@@ -88,10 +88,13 @@ export class NftServiceRules implements ServiceRules {
   #fill(name: 'bridged' | 'elsewhere', all: ReadonlySet<string>): Promise<void> {
     const commands = (this.place.six ? ([4, 6] as const) : ([4] as const)).flatMap((digit) => {
       const set: FilledSet = `${name}${digit}`;
-      const [before, now] = [this.#sets.get(set) ?? NOBODY, new Set([...all].filter((one) => digitOf(one) === digit))];
+      const [before, now] = [
+        this.#sets.get(set) ?? NOBODY,
+        new Set([...all].filter((element) => digitOf(element) === digit)),
+      ];
       this.#sets.set(set, now);
-      const gone = [...before].filter((one) => !now.has(one));
-      const added = [...now].filter((one) => !before.has(one));
+      const gone = [...before].filter((element) => !now.has(element));
+      const added = [...now].filter((element) => !before.has(element));
       return [...this.#elements('delete', set, gone), ...this.#elements('add', set, added)];
     });
     return this.#run(commands);

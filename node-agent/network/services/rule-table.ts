@@ -42,7 +42,7 @@ type Family = RuleFamily & PodNetworkConfig;
  * peer must see that source. A probe sent before the peer's range is known would be masqueraded, and conntrack would
  * then do the same to all later probes.
  */
-function unmasked({ ip, pods }: Family): string {
+function untrackedProbeRules({ ip, pods }: Family): string {
   const range = parseIpRange(pods)!;
   return `${ip} saddr { ${tunnelEnd(range)}, ${linkEnd(range)} } notrack`;
 }
@@ -90,7 +90,7 @@ export function tableText(config: RuleTableConfig): string {
   }
   chain ways_out {
     type filter hook output priority raw
-    ${each((family) => [unmasked(family)])}
+    ${each((family) => [untrackedProbeRules(family)])}
   }
   chain nat_pre {
     type nat hook prerouting priority dstnat

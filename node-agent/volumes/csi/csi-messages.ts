@@ -4,10 +4,10 @@
  */
 import { flag, list, message, text, textMap, whole } from '../../../runtime/grpc/protobuf.js';
 
-const nothing = {} as const;
+const emptyMessage = {} as const;
 
 const capability = {
-  block: [1, message(nothing)],
+  block: [1, message(emptyMessage)],
   mount: [2, message({ fsType: [1, text], flags: [2, list(text)], group: [3, text] })],
   access: [3, message({ mode: [1, whole] })],
 } as const;
@@ -17,25 +17,25 @@ const NODE = '/csi.v1.Node';
 
 export const getPlugin = {
   path: `${REGISTRATION}/GetInfo`,
-  request: nothing,
+  request: emptyMessage,
   reply: { type: [1, text], name: [2, text], endpoint: [3, text], versions: [4, list(text)] },
 } as const;
 
 export const notifyRegistrationStatus = {
   path: `${REGISTRATION}/NotifyRegistrationStatus`,
   request: { isRegistered: [1, flag], error: [2, text] },
-  reply: nothing,
+  reply: emptyMessage,
 } as const;
 
 export const getNode = {
   path: `${NODE}/NodeGetInfo`,
-  request: nothing,
+  request: emptyMessage,
   reply: { id: [1, text], volumesMax: [2, whole], topology: [3, message({ segments: [1, textMap] })] },
 } as const;
 
 export const getCapabilities = {
   path: `${NODE}/NodeGetCapabilities`,
-  request: nothing,
+  request: emptyMessage,
   reply: { capabilities: [1, list(message({ rpc: [1, message({ type: [1, whole] })] }))] },
 } as const;
 
@@ -49,13 +49,13 @@ export const stageVolume = {
     secrets: [5, textMap],
     context: [6, textMap],
   },
-  reply: nothing,
+  reply: emptyMessage,
 } as const;
 
 export const unstageVolume = {
   path: `${NODE}/NodeUnstageVolume`,
   request: { volumeId: [1, text], stagingPath: [2, text] },
-  reply: nothing,
+  reply: emptyMessage,
 } as const;
 
 export const publishVolume = {
@@ -70,13 +70,13 @@ export const publishVolume = {
     secrets: [7, textMap],
     context: [8, textMap],
   },
-  reply: nothing,
+  reply: emptyMessage,
 } as const;
 
 export const unpublishVolume = {
   path: `${NODE}/NodeUnpublishVolume`,
   request: { volumeId: [1, text], targetPath: [2, text] },
-  reply: nothing,
+  reply: emptyMessage,
 } as const;
 
 export const expandVolume = {

@@ -75,14 +75,14 @@ const MODES: Readonly<Record<string, readonly [plain: number, apart: number]>> =
 };
 
 /** Callers pass the volume's first access mode, as Kubernetes does. */
-const accessModeOf = (mode: string, can: ReadonlySet<number>): number =>
-  MODES[mode]?.[can.has(nodeCapabilities.singleNodeMultiWriter) ? 1 : 0] ?? 0;
+const accessModeOf = (mode: string, capabilities: ReadonlySet<number>): number =>
+  MODES[mode]?.[capabilities.has(nodeCapabilities.singleNodeMultiWriter) ? 1 : 0] ?? 0;
 
 /** `group` is the pod's fsGroup, which is passed on if the driver applies it itself. */
-export function capabilityOf(volume: CsiVolume, can: ReadonlySet<number>, group: number | undefined) {
-  const access = { mode: accessModeOf(volume.accessModes[0] ?? 'ReadWriteOnce', can) };
+export function capabilityOf(volume: CsiVolume, capabilities: ReadonlySet<number>, group: number | undefined) {
+  const access = { mode: accessModeOf(volume.accessModes[0] ?? 'ReadWriteOnce', capabilities) };
   if (volume.isBlock) return { block: {}, access };
-  const isSetByDriver = group !== undefined && can.has(nodeCapabilities.setGroup);
+  const isSetByDriver = group !== undefined && capabilities.has(nodeCapabilities.setGroup);
   return {
     mount: { fsType: volume.fsType, flags: volume.mountOptions, ...(isSetByDriver ? { group: String(group) } : {}) },
     access,

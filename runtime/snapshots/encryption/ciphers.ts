@@ -91,12 +91,12 @@ async function secretbox({ secret }: EncryptionKey, random: Random): Promise<Cip
   return {
     encrypt(plaintext) {
       const nonce = random.bytes(nonceLength);
-      return [nonce, nacl.secretbox(plain(plaintext), nonce, secret)];
+      return [nonce, nacl.secretbox(toUint8Array(plaintext), nonce, secret)];
     },
     decrypt(ciphertext) {
       const plaintext = nacl.secretbox.open(
-        plain(ciphertext.subarray(nonceLength)),
-        plain(ciphertext.subarray(0, nonceLength)),
+        toUint8Array(ciphertext.subarray(nonceLength)),
+        toUint8Array(ciphertext.subarray(0, nonceLength)),
         secret,
       );
       if (!plaintext) throw new Error('the data was encrypted with a different key');
@@ -106,7 +106,7 @@ async function secretbox({ secret }: EncryptionKey, random: Random): Promise<Cip
 }
 
 /** Views the bytes as a plain Uint8Array. The library expects `slice` to copy, which Buffer's does not. */
-const plain = (bytes: Uint8Array) => new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+const toUint8Array = (bytes: Uint8Array) => new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
 export async function createCipher(
   kind: Exclude<ProviderKind, 'identity'>,

@@ -10,8 +10,8 @@ import { secretRecords } from './secret-records.js';
 const namedMax = 3;
 const logPageEntries = 1_000;
 
-const isSame = (one: KeyIdentity, other: KeyIdentity): boolean =>
-  one.prefix === other.prefix && one.fingerprint === other.fingerprint;
+const isSame = (key: KeyIdentity, other: KeyIdentity): boolean =>
+  key.prefix === other.prefix && key.fingerprint === other.fingerprint;
 
 async function readRecordedKeys(store: Pick<SnapshotStore, 'getRecord'>): Promise<readonly KeyIdentity[]> {
   const bytes = await store.getRecord(keysRecord);

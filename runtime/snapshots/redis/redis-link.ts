@@ -334,10 +334,10 @@ export class RedisLink {
   }
 
   #handleClose(): void {
-    const was = this.#ready;
+    const wasReady = this.#ready;
     this.#ready = false;
     if (this.#closed) return;
-    if (was) {
+    if (wasReady) {
       this.#options.logger.warn({ server: this.where, reason: this.#lastError }, 'lost the connection to Redis');
       void this.#restartStalledConnect();
     }

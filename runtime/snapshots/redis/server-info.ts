@@ -34,7 +34,7 @@ export function parseServerInfo(info: string): ServerInfo {
   const number = (name: string) => Number(fields.get(name) ?? 0);
   const before = fields.get('master_replid2') ?? '';
   const promoted = /[1-9a-f]/.test(before) ? `-${before.slice(0, 8)}` : '';
-  const good = fields.get('min_slaves_good_slaves');
+  const goodReplicas = fields.get('min_slaves_good_slaves');
   return {
     runId: (fields.get('run_id') ?? '') + promoted,
     version: fields.get('redis_version') ?? '0',
@@ -47,7 +47,7 @@ export function parseServerInfo(info: string): ServerInfo {
     appendOnly: fields.get('aof_enabled') === '1',
     isAofPending:
       promoted !== '' && (fields.get('aof_rewrite_in_progress') === '1' || fields.get('aof_rewrite_scheduled') === '1'),
-    goodReplicas: good === undefined ? undefined : Number(good),
+    goodReplicas: goodReplicas === undefined ? undefined : Number(goodReplicas),
   };
 }
 
@@ -155,11 +155,11 @@ function checkReplicas(
   unreadable: string[],
   refuse: (reason: string) => never,
 ): void {
-  const least = settings.get('min-replicas-to-write');
+  const min = settings.get('min-replicas-to-write');
   const wanted = `set \`min-replicas-to-write ${replicas}\``;
   if (info.goodReplicas === undefined) refuse(`durability replicated requires min-replicas-to-write: ${wanted}`);
-  if (least === undefined) unreadable.push('min-replicas-to-write');
-  else if (Number(least) < replicas) {
-    refuse(`its min-replicas-to-write is ${least}, fewer than the ${replicas} configured replicas: ${wanted}`);
+  if (min === undefined) unreadable.push('min-replicas-to-write');
+  else if (Number(min) < replicas) {
+    refuse(`its min-replicas-to-write is ${min}, fewer than the ${replicas} configured replicas: ${wanted}`);
   }
 }

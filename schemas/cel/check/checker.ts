@@ -273,8 +273,8 @@ class Checker {
       const wanted = type.fieldOf?.(name);
       if (!wanted) this.fail(value.at, `undefined field '${name}'`);
       else if (!this.bindings.assign(given, wanted)) {
-        const [is, was] = [typeText(wanted), typeText(this.bindings.resolve(given, true))];
-        this.fail(value.at, `expected type of field '${name}' is '${is}' but provided type is '${was}'`);
+        const [expected, actual] = [typeText(wanted), typeText(this.bindings.resolve(given, true))];
+        this.fail(value.at, `expected type of field '${name}' is '${expected}' but provided type is '${actual}'`);
       }
     }
     return type;

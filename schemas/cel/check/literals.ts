@@ -42,11 +42,11 @@ export function checkLiterals(root: Expression): SourceError[] {
       }
     }
     if (node.kind === 'list') {
-      errors.push(...mixed(node.items.map((item, i) => ({ item, optional: node.optional.has(i) }))));
+      errors.push(...mixedTypeErrors(node.items.map((item, i) => ({ item, optional: node.optional.has(i) }))));
     }
     if (node.kind === 'map') {
-      errors.push(...mixed(node.entries.map(({ key }) => ({ item: key, optional: false }))));
-      errors.push(...mixed(node.entries.map(({ value, optional }) => ({ item: value, optional }))));
+      errors.push(...mixedTypeErrors(node.entries.map(({ key }) => ({ item: key, optional: false }))));
+      errors.push(...mixedTypeErrors(node.entries.map(({ value, optional }) => ({ item: value, optional }))));
     }
     return undefined;
   });
@@ -57,12 +57,12 @@ function literalErrors({ name, args }: Call): SourceError[] {
   const [first] = args;
   const test = Object.hasOwn(literalValidators, name) ? literalValidators[name] : undefined;
   if (!test || first?.kind !== 'literal') return [];
-  const good = typeof first.value !== 'string' || test(first.value);
-  return good ? [] : [{ at: first.at, message: `invalid ${name} argument` }];
+  const isValid = typeof first.value !== 'string' || test(first.value);
+  return isValid ? [] : [{ at: first.at, message: `invalid ${name} argument` }];
 }
 
 /** Reports the first item whose type differs from that of the earlier items. */
-function mixed(items: readonly { readonly item: Expression; readonly optional: boolean }[]): SourceError[] {
+function mixedTypeErrors(items: readonly { readonly item: Expression; readonly optional: boolean }[]): SourceError[] {
   let wanted: CelType | undefined;
   for (const { item, optional } of items) {
     const type = optional ? (unwrapped(item.type!) ?? DYN) : item.type!;

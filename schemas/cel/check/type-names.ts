@@ -1,7 +1,7 @@
 import { type CelType, DYN, extensionType, listOf, mapOf, optionalOf, typeOf } from '../types/type.js';
 import { BOOL, BYTES, DOUBLE, DURATION, INT, NULL, STRING, TIMESTAMP, UINT } from '../types/type.js';
 
-const named = [
+const namedTypes = [
   BOOL,
   BYTES,
   DOUBLE,
@@ -19,7 +19,7 @@ const named = [
   extensionType('net.CIDR'),
 ];
 
-const types = new Map(named.map((type) => [type.name, typeOf(type)]));
+const types = new Map(namedTypes.map((type) => [type.name, typeOf(type)]));
 
 /**
  * Returns the type of a type name used as a value (`int`, `google.protobuf.Timestamp`), or undefined for other names.

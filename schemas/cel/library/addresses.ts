@@ -89,15 +89,15 @@ function succeeds(parse: (text: string) => unknown, text: string): boolean {
   }
 }
 
-const starts = ({ family, value }: Ip, prefix: bigint, length: number) =>
+const hasPrefix = ({ family, value }: Ip, prefix: bigint, length: number) =>
   value >> BigInt((family === 'IPv4' ? 32 : 128) - length) === prefix;
 
 const isV4 = ({ family }: Ip) => family === 'IPv4';
-const isLoopback = (ip: Ip) => (isV4(ip) ? starts(ip, 127n, 8) : ip.value === 1n);
-const isLinkLocal = (ip: Ip) => (isV4(ip) ? starts(ip, 0xa9fen, 16) : starts(ip, 0x3fan, 10));
-const isMulticast = (ip: Ip) => (isV4(ip) ? starts(ip, 0xen, 4) : starts(ip, 0xffn, 8));
+const isLoopback = (ip: Ip) => (isV4(ip) ? hasPrefix(ip, 127n, 8) : ip.value === 1n);
+const isLinkLocal = (ip: Ip) => (isV4(ip) ? hasPrefix(ip, 0xa9fen, 16) : hasPrefix(ip, 0x3fan, 10));
+const isMulticast = (ip: Ip) => (isV4(ip) ? hasPrefix(ip, 0xen, 4) : hasPrefix(ip, 0xffn, 8));
 const isLinkLocalMulticast = (ip: Ip) =>
-  isV4(ip) ? starts(ip, 0xe00000n, 24) : isMulticast(ip) && ((ip.value >> 112n) & 0xfn) === 2n;
+  isV4(ip) ? hasPrefix(ip, 0xe00000n, 24) : isMulticast(ip) && ((ip.value >> 112n) & 0xfn) === 2n;
 const isGlobalUnicast = (ip: Ip) =>
   ip.value !== 0n && !(isV4(ip) && ip.value === 0xffffffffn) && !isLoopback(ip) && !isMulticast(ip) && !isLinkLocal(ip);
 

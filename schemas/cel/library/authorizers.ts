@@ -36,11 +36,11 @@ function accountOf(authorizer: Authorizer, namespace: string, name: string): Aut
   return authorizer.of({ name: `system:serviceaccount:${namespace}:${name}`, groups });
 }
 
-const decided = (read: (answer: Decision['answer']) => boolean | string) => (args: readonly Decision[]) =>
+const readDecision = (read: (answer: Decision['answer']) => boolean | string) => (args: readonly Decision[]) =>
   read(args[0]!.answer);
 
 type Part = 'subresource' | 'namespace' | 'name' | 'fieldSelector' | 'labelSelector';
-const narrowed = (part: Part, cost?: Cost): Definition => [
+const narrowingOverload = (part: Part, cost?: Cost): Definition => [
   `${RESOURCE} ${part}(string): ${RESOURCE}`,
   ([check, text]) => check.with({ [part]: text }),
   cost,
@@ -60,15 +60,15 @@ export const authorizerFunctions: readonly Definition[] = [
     `${GROUP} resource(string): ${RESOURCE}`,
     ([group, resource]) => group.resource(requireNonEmpty(resource, 'resource')),
   ],
-  narrowed('subresource'),
-  narrowed('namespace'),
-  narrowed('name'),
-  narrowed('fieldSelector', selecting),
-  narrowed('labelSelector', selecting),
+  narrowingOverload('subresource'),
+  narrowingOverload('namespace'),
+  narrowingOverload('name'),
+  narrowingOverload('fieldSelector', selecting),
+  narrowingOverload('labelSelector', selecting),
   [`${PATH} check(string): ${DECISION}`, ([path, verb]) => path.check(verb), checking],
   [`${RESOURCE} check(string): ${DECISION}`, ([resource, verb]) => resource.check(verb), checking],
-  [`${DECISION} errored(): bool`, decided(({ error }) => error !== undefined)],
-  [`${DECISION} error(): string`, decided(({ error }) => error ?? '')],
-  [`${DECISION} allowed(): bool`, decided(({ allowed }) => allowed)],
-  [`${DECISION} reason(): string`, decided(({ reason }) => reason)],
+  [`${DECISION} errored(): bool`, readDecision(({ error }) => error !== undefined)],
+  [`${DECISION} error(): string`, readDecision(({ error }) => error ?? '')],
+  [`${DECISION} allowed(): bool`, readDecision(({ allowed }) => allowed)],
+  [`${DECISION} reason(): string`, readDecision(({ reason }) => reason)],
 ];

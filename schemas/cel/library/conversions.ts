@@ -11,7 +11,7 @@ import { stringCost } from './costs.js';
 import { formatDouble } from './double-text.js';
 import type { Definition } from './overload.js';
 
-const same = ([value]: readonly Value[]) => value!;
+const identity = ([value]: readonly Value[]) => value!;
 
 function badConversion(from: string, to: string): never {
   throw new Failure(`type conversion error from '${from}' to '${to}'`);
@@ -19,7 +19,7 @@ function badConversion(from: string, to: string): never {
 
 const badText = (type: string): never => badConversion('string', type);
 
-function wholeNumber(text: string, type: 'int' | 'uint', meter: Meter): Value {
+function parseWholeNumber(text: string, type: 'int' | 'uint', meter: Meter): Value {
   meter.chargeText(text.length - 64); // Only leading zeros make a valid number longer.
   if (type === 'int') return parseInteger(text) ?? badText(type);
   return toUint(parseUnsigned(text) ?? badText(type));
@@ -38,7 +38,7 @@ function bool(text: string): boolean {
 }
 
 /** Truncates towards zero. As doubles, the 64-bit limits equal the values just beyond them, so both are rejected. */
-function truncated(value: number, type: 'int' | 'uint'): Value {
+function truncate(value: number, type: 'int' | 'uint'): Value {
   const beyond = type === 'int' ? value <= -(2 ** 63) || value >= 2 ** 63 : value < 0 || value >= 2 ** 64;
   if (beyond || !Number.isFinite(value)) {
     throw new Failure(type === 'int' ? 'integer overflow' : 'unsigned integer overflow');
@@ -86,30 +86,30 @@ export const conversions: readonly Definition[] = [
     [`${type.replace(', ', ',')} size(): int`, size],
   ]),
   ['type(A): type(A)', ([value]) => new TypeValue(typeNameOf(value))],
-  ['dyn(A): dyn', same],
-  ['bool(bool): bool', same],
+  ['dyn(A): dyn', identity],
+  ['bool(bool): bool', identity],
   ['bool(string): bool', ([text]) => bool(text)],
-  ['bytes(bytes): bytes', same],
+  ['bytes(bytes): bytes', identity],
   [
     'bytes(string): bytes',
     ([text]) => new TextEncoder().encode(text),
     { ...readingText, resultSize: (call) => ({ min: call.size(0).min, max: call.size(0).max * 4 }) },
   ],
-  ['double(double): double', same],
+  ['double(double): double', identity],
   ['double(int): double', ([value]) => Number(value)],
   ['double(string): double', ([text], meter) => double(text, meter)],
   ['double(uint): double', ([value]) => Number((value as Uint).value)],
-  ['duration(duration): duration', same],
+  ['duration(duration): duration', identity],
   // CEL declares this overload but does not implement it.
   ['duration(int): duration', () => badConversion('int', 'google.protobuf.Duration')],
   ['duration(string): duration', ([text]) => parseDuration(text) ?? badText('google.protobuf.Duration')],
-  ['int(int): int', same],
-  ['int(double): int', ([value]) => truncated(value, 'int')],
+  ['int(int): int', identity],
+  ['int(double): int', ([value]) => truncate(value, 'int')],
   ['int(duration): int', ([value]) => (value as Duration).nanos],
-  ['int(string): int', ([text], meter) => wholeNumber(text, 'int', meter)],
+  ['int(string): int', ([text], meter) => parseWholeNumber(text, 'int', meter)],
   ['int(timestamp): int', ([value]) => BigInt((value as Timestamp).seconds)],
   ['int(uint): int', ([value]) => toInt((value as Uint).value)],
-  ['string(string): string', same],
+  ['string(string): string', identity],
   ['string(bool): string', ([value]) => String(value)],
   [
     'string(bytes): string',
@@ -121,11 +121,11 @@ export const conversions: readonly Definition[] = [
   ['string(int): string', ([value]) => String(value)],
   ['string(timestamp): string', ([value]) => formatTimestamp(value)],
   ['string(uint): string', ([value]) => String((value as Uint).value)],
-  ['timestamp(timestamp): timestamp', same],
+  ['timestamp(timestamp): timestamp', identity],
   ['timestamp(int): timestamp', ([value]) => checkedTimestamp(Number(value), 0)],
   ['timestamp(string): timestamp', ([text]) => parseTimestamp(text) ?? badText('google.protobuf.Timestamp')],
-  ['uint(uint): uint', same],
-  ['uint(double): uint', ([value]) => truncated(value, 'uint')],
+  ['uint(uint): uint', identity],
+  ['uint(double): uint', ([value]) => truncate(value, 'uint')],
   ['uint(int): uint', ([value]) => toUint(value)],
-  ['uint(string): uint', ([text], meter) => wholeNumber(text, 'uint', meter)],
+  ['uint(string): uint', ([text], meter) => parseWholeNumber(text, 'uint', meter)],
 ];

@@ -4,7 +4,7 @@ import type { Kind } from '../types/type.js';
 import { Failure } from '../values/failure.js';
 import { badArgument, writeFormat } from './format-clauses.js';
 
-const plain: readonly Kind[] = [
+const plainKinds: readonly Kind[] = [
   'list',
   'map',
   'int',
@@ -20,7 +20,7 @@ const plain: readonly Kind[] = [
 ];
 
 const acceptedKinds: Readonly<Record<string, readonly Kind[]>> = {
-  s: plain,
+  s: plainKinds,
   d: ['int', 'uint'],
   f: ['double', 'string'],
   e: ['double', 'string'],
@@ -40,10 +40,10 @@ export function checkFormatCall({ target, args, at }: Call): SourceError[] {
   try {
     writeFormat(target.value, list.items.length, (clause, _, argument) => {
       used++;
-      const bad = findUnsupportedArgument(list.items[argument]!, clause.toLowerCase());
-      if (!bad) return '';
-      blamed = bad.at;
-      throw new Failure(badArgument(clause, bad.type!.name));
+      const invalid = findUnsupportedArgument(list.items[argument]!, clause.toLowerCase());
+      if (!invalid) return '';
+      blamed = invalid.at;
+      throw new Failure(badArgument(clause, invalid.type!.name));
     });
   } catch (failure) {
     if (failure instanceof Failure) return [{ at: blamed, message: failure.message }];
@@ -66,8 +66,8 @@ function findUnsupportedArgument(node: Expression, clause: string): Expression |
         ? node.entries.flatMap(({ key, value }) => [key, value])
         : [];
   for (const part of inner) {
-    const bad = findUnsupportedArgument(part, clause);
-    if (bad) return bad;
+    const invalid = findUnsupportedArgument(part, clause);
+    if (invalid) return invalid;
   }
   return undefined;
 }

@@ -32,7 +32,7 @@ function writeClause(clause: string, precision: number, value: Value, meter: Met
     b: () => (typeof value === 'boolean' ? String(Number(value)) : whole?.toString(2)),
     o: () => whole?.toString(8),
     x: () => whole?.toString(16) ?? hex(value),
-    f: () => double(value, (number) => fixed(number, precision)),
+    f: () => double(value, (number) => formatFixed(number, precision)),
     e: () => double(value, scientific)?.padStart(precision), // cel-go treats the precision as a width.
   }[clause.toLowerCase() as 's']();
   if (written === undefined) throw new Failure(badArgument(clause, typeNameOf(value)));
@@ -57,7 +57,7 @@ function double(value: Value, write: (number: number) => string): string | undef
 }
 
 /** Uses thousands separators, as cel-go does for en_US, and rounds half to even. */
-function fixed(number: number, precision: number): string {
+function formatFixed(number: number, precision: number): string {
   const [whole = '', fraction] = roundedToEven(number, precision).split('.');
   const grouped = whole.replace(/\B(?=(\d{3})+$)/g, ',');
   return fraction === undefined ? grouped : `${grouped}.${fraction}`;

@@ -56,7 +56,7 @@ function flatten(list: ListValue, depth: bigint, meter: Meter, into: Value[] = [
   return into;
 }
 
-function sorted(list: ListValue, keys: ListValue): ListValue {
+function sortByKeys(list: ListValue, keys: ListValue): ListValue {
   if (list.size !== keys.size) {
     throw new Failure(
       `@sortByAssociatedKeys() expected a list of the same size as the associated keys list, but got ${list.size} and ${keys.size} elements respectively`,
@@ -90,7 +90,7 @@ function unwrap(list: ListValue): ListValue {
 const ordered = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'];
 const zeros: Readonly<Record<string, Value>> = { int: 0n, uint: new Uint(0n), double: 0, duration: new Duration(0n) };
 
-const sliced = newListCost(
+const sliceCost = newListCost(
   ([list, start, end]) => Math.max(0, Math.min(Number(end), sizeOf(list!)) - Math.max(0, Number(start))),
   (call) => {
     const size = call.literal(2, call.size(0).max) - call.literal(1, 0);
@@ -109,8 +109,12 @@ export const listFunctions: readonly Definition[] = [
     [`list(${type}) isSorted(): bool`, ([list]) => isSorted(list), listScanCost],
     [`list(${type}) max(): ${type}`, ([list]) => extreme(list, 'max', 1), listScanCost],
     [`list(${type}) min(): ${type}`, ([list]) => extreme(list, 'min', -1), listScanCost],
-    [`list(${type}) sort(): list(${type})`, ([list]) => sorted(list, list), allPairsCost(0)],
-    [`list(T) @sortByAssociatedKeys(list(${type})): list(T)`, ([list, keys]) => sorted(list, keys), allPairsCost(1)],
+    [`list(${type}) sort(): list(${type})`, ([list]) => sortByKeys(list, list), allPairsCost(0)],
+    [
+      `list(T) @sortByAssociatedKeys(list(${type})): list(T)`,
+      ([list, keys]) => sortByKeys(list, keys),
+      allPairsCost(1),
+    ],
   ]),
   ...Object.entries(zeros).map(([type, zero]): Definition => {
     const sum = (list: ListValue, meter: Meter) => itemsOf(list).reduce((a, b) => add([a, b], meter), zero);
@@ -118,7 +122,7 @@ export const listFunctions: readonly Definition[] = [
   }),
   ['list(A) indexOf(A): int', ([list, item], meter) => positionOf(list, item, meter, false), listScanCost],
   ['list(A) lastIndexOf(A): int', ([list, item], meter) => positionOf(list, item, meter, true), listScanCost],
-  ['list(T) slice(int, int): list(T)', ([list, start, end]) => slice(list, start, end), sliced],
+  ['list(T) slice(int, int): list(T)', ([list, start, end]) => slice(list, start, end), sliceCost],
   ['list(list(T)) flatten(): list(T)', ([list], meter) => new ItemList(flatten(list, 1n, meter)), flattenCost(false)],
   [
     'list(dyn) flatten(int): list(dyn)',

@@ -60,14 +60,14 @@ const tests: Readonly<Record<string, (order: number) => boolean>> = {
 
 const ordered = ['bool', 'int', 'uint', 'double', 'string', 'bytes', 'timestamp', 'duration'];
 const numeric = ['int', 'uint', 'double'];
-const mixed = numeric.flatMap((a) => numeric.filter((b) => a !== b).map((b) => `${a}, ${b}`));
+const mixedPairs = numeric.flatMap((a) => numeric.filter((b) => a !== b).map((b) => `${a}, ${b}`));
 
 /** Dynamically typed operands may turn out to be strings at run time. */
 const ofScalars: Cost = { actual: comparisonCost.actual, estimated: () => 1 };
 
 const relations: Definition[] = Object.entries(tests).flatMap(([name, test]) => {
   const run: Run = ([a, b]) => test(compare(a, b, name));
-  return [...ordered.map((type) => `${type}, ${type}`), ...mixed].map((types): Definition => {
+  return [...ordered.map((type) => `${type}, ${type}`), ...mixedPairs].map((types): Definition => {
     return [`${name}(${types}): bool`, run, /string|bytes/.test(types) ? comparisonCost : ofScalars];
   });
 });

@@ -53,7 +53,7 @@ export interface Overload {
 // biome-ignore format: one line for the whole row
 export type Definition = readonly [signature: string, run: (args: readonly any[], meter: Meter) => Value, cost?: Cost];
 
-const named: Readonly<Record<string, CelType>> = {
+const namedTypes: Readonly<Record<string, CelType>> = {
   bool: BOOL,
   bytes: BYTES,
   double: DOUBLE,
@@ -84,7 +84,7 @@ function splitTypes(list: string): string[] {
 function typeFrom(text: string): CelType {
   const [, name = text, inner] = /^([\w.]+)\((.*)\)$/.exec(text) ?? [];
   if (inner === undefined)
-    return named[name] ?? (/^[A-Z]$/.test(name) ? parameter(name) : { ...DYN, kind: 'object', name });
+    return namedTypes[name] ?? (/^[A-Z]$/.test(name) ? parameter(name) : { ...DYN, kind: 'object', name });
   const of = splitTypes(inner).map(typeFrom);
   if (name === 'type') return typeOf(of[0]!);
   return name === 'optional'

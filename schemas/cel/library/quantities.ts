@@ -55,11 +55,11 @@ function scaleOf(text: string): number | undefined {
 const WITH_ANY_SUFFIX = /^[+-]?\d*(\.\d*)?[eEinumkKMGTP]*[+-]?\d*$/;
 
 /** Kubernetes treats a missing number as 0, so `k` and `+` are valid quantities. */
-const completed = (text: string) => (text === '' ? text : text.replace(/^[+-]?(?![\d+-])/, '$&0'));
+const withDefaultNumber = (text: string) => (text === '' ? text : text.replace(/^[+-]?(?![\d+-])/, '$&0'));
 
 /** Throws a Failure for an invalid quantity. */
 function parse(given: string): Quantity {
-  const text = completed(given);
+  const text = withDefaultNumber(given);
   const problem = findQuantityError(text);
   if (problem)
     throw new Failure(given !== '' && WITH_ANY_SUFFIX.test(given) ? "unable to parse quantity's suffix" : problem);
@@ -72,7 +72,7 @@ function integer(quantity: Quantity): bigint {
   return value;
 }
 
-const ofInt = (value: bigint) => new Quantity(value * NANOS, 0);
+const fromInt = (value: bigint) => new Quantity(value * NANOS, 0);
 const order = ([a, b]: readonly Value[]) => {
   const difference = (a as Quantity).nanos - (b as Quantity).nanos;
   return difference < 0n ? -1n : difference > 0n ? 1n : 0n;
@@ -83,8 +83,8 @@ const parsing = stringCost(0);
 
 export const quantityFunctions: readonly Definition[] = [
   [`quantity(string): ${QUANTITY}`, ([text]) => parse(text), parsing],
-  ['isQuantity(string): bool', ([text]) => isQuantity(completed(text)), parsing],
-  [`sign(${QUANTITY}): int`, ([quantity]) => order([quantity, ofInt(0n)])],
+  ['isQuantity(string): bool', ([text]) => isQuantity(withDefaultNumber(text)), parsing],
+  [`sign(${QUANTITY}): int`, ([quantity]) => order([quantity, fromInt(0n)])],
   [`${QUANTITY} isGreaterThan(${QUANTITY}): bool`, (args) => order(args) > 0n],
   [`${QUANTITY} isLessThan(${QUANTITY}): bool`, (args) => order(args) < 0n],
   [`${QUANTITY} compareTo(${QUANTITY}): int`, order],
@@ -92,7 +92,7 @@ export const quantityFunctions: readonly Definition[] = [
   [`${QUANTITY} asInteger(): int`, ([quantity]) => integer(quantity)],
   [`${QUANTITY} isInteger(): bool`, ([quantity]) => quantity.whole() !== undefined],
   [`${QUANTITY} add(${QUANTITY}): ${QUANTITY}`, ([a, b]) => a.plus(b)],
-  [`${QUANTITY} add(int): ${QUANTITY}`, ([a, b]) => a.plus(ofInt(b))],
+  [`${QUANTITY} add(int): ${QUANTITY}`, ([a, b]) => a.plus(fromInt(b))],
   [`${QUANTITY} sub(${QUANTITY}): ${QUANTITY}`, ([a, b]) => a.plus(b, -1n)],
-  [`${QUANTITY} sub(int): ${QUANTITY}`, ([a, b]) => a.plus(ofInt(b), -1n)],
+  [`${QUANTITY} sub(int): ${QUANTITY}`, ([a, b]) => a.plus(fromInt(b), -1n)],
 ];

@@ -17,8 +17,8 @@ function patternOf(text: string, meter: Meter, prefix = ''): Pattern {
 }
 
 function findAll(text: string, pattern: string, limit: bigint, meter: Meter): string[] {
-  const most = limit < 0n ? Number.POSITIVE_INFINITY : Number(limit);
-  return patternOf(pattern, meter, 'Illegal regex: ').find(text, most, meter);
+  const max = limit < 0n ? Number.POSITIVE_INFINITY : Number(limit);
+  return patternOf(pattern, meter, 'Illegal regex: ').find(text, max, meter);
 }
 
 const matches: Definition[1] = ([text, pattern], meter) => patternOf(pattern, meter).test(text, meter);

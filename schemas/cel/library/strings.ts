@@ -15,7 +15,7 @@ function pointsOf(text: string): string | string[] {
   return SURROGATE.test(text) ? Array.from(text) : text;
 }
 
-const joined = (points: string | string[]) => (typeof points === 'string' ? points : points.join(''));
+const joinPoints = (points: string | string[]) => (typeof points === 'string' ? points : points.join(''));
 
 function outOfRange(index: bigint): never {
   throw new Failure(`index out of range: ${index}`);
@@ -36,7 +36,7 @@ function substring(text: string, start: bigint, end?: bigint): string {
   }
   if (start < 0n || start > points.length) outOfRange(start);
   if (to < 0n || to > points.length) outOfRange(to);
-  return joined(points.slice(Number(start), Number(to)));
+  return joinPoints(points.slice(Number(start), Number(to)));
 }
 
 /** The code point index of `part`, or -1. */
@@ -45,7 +45,7 @@ function indexOf(text: string, part: string, from: bigint): bigint {
   if (from < 0n) outOfRange(from);
   const points = pointsOf(text);
   if (from >= points.length) return -1n;
-  const offset = typeof points === 'string' ? Number(from) : joined(points.slice(0, Number(from))).length;
+  const offset = typeof points === 'string' ? Number(from) : joinPoints(points.slice(0, Number(from))).length;
   return inPoints(text, points, text.indexOf(part, offset));
 }
 
@@ -55,7 +55,7 @@ function lastIndexOf(text: string, part: string, from?: bigint): bigint {
   if (from === undefined) return inPoints(text, points, text.lastIndexOf(part));
   if (from < 0n) outOfRange(from);
   if (from >= points.length) return -1n;
-  const offset = typeof points === 'string' ? Number(from) : joined(points.slice(0, Number(from))).length;
+  const offset = typeof points === 'string' ? Number(from) : joinPoints(points.slice(0, Number(from))).length;
   return inPoints(text, points, text.lastIndexOf(part, offset));
 }
 

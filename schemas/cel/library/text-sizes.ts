@@ -8,9 +8,9 @@ import type { CallSizes, Cost } from './overload.js';
  */
 export function replacedSize(call: CallSizes): Size {
   const [text, old, by] = [call.size(0), call.size(1), call.size(2)];
-  const most = extreme(text.max, old.min, by.max <= old.min, by.max);
-  const least = extreme(text.min, old.max, old.max <= by.min, by.min);
-  return { min: least, max: most };
+  const max = extreme(text.max, old.min, by.max <= old.min, by.max);
+  const min = extreme(text.min, old.max, old.max <= by.min, by.min);
+  return { min, max };
 }
 
 function extreme(text: number, old: number, unchanged: boolean, by: number): number {

@@ -15,7 +15,7 @@ function offsetOf(zone: string, seconds: number, meter: Meter): number {
   if (zone === '' || zone === 'UTC' || zone === 'Local') return 0;
   const colon = zone.indexOf(':');
   if (colon < 0) return namedOffset(zone, seconds, meter);
-  const [hours, minutes] = [wholeNumber(zone.slice(0, colon)), wholeNumber(zone.slice(colon + 1))];
+  const [hours, minutes] = [parseWholeNumber(zone.slice(0, colon)), parseWholeNumber(zone.slice(colon + 1))];
   const offsetMinutes = hours * 60n + (zone.startsWith('-') ? -minutes : minutes);
   // Go computes the offset in nanoseconds, which can overflow.
   return Number(BigInt.asIntN(64, offsetMinutes * unitNanos.getMinutes) / unitNanos.getSeconds);
@@ -28,7 +28,7 @@ function namedOffset(zone: string, seconds: number, meter: Meter): number {
   return offsetAt(seconds * 1000, zone) / 1000;
 }
 
-function wholeNumber(text: string): bigint {
+function parseWholeNumber(text: string): bigint {
   const value = parseInteger(text);
   if (value === undefined) throw new Failure(integerError('Atoi', text));
   return value;

@@ -25,11 +25,11 @@ export function parseEscapedCharacter(reader: Reader): number {
   const letter = reader.take(/\\([aftnrv]|(?![0-9A-Za-z])\p{ASCII})/uy);
   if (letter) return simple[letter[1]!] ?? letter[1]!.charCodeAt(0);
   if (rest === '\\') throw new PatternError('trailing backslash at end of expression', '');
-  throw new PatternError('invalid escape sequence', wrongEscape(rest));
+  throw new PatternError('invalid escape sequence', invalidEscapeText(rest));
 }
 
 /** The part of an invalid escape that Go quotes in its error. */
-function wrongEscape(rest: string): string {
+function invalidEscapeText(rest: string): string {
   const digits = /^\\x\{([\da-f]*)/i.exec(rest)?.[1];
   if (digits === undefined) return /^\\(?:x.{0,2}|.)/su.exec(rest)![0];
   const significant = digits.replace(/^0+/, '');

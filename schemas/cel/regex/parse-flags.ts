@@ -30,8 +30,8 @@ export function parseFlagsGroup(reader: Reader): FlagChange & { readonly isGroup
   }
   const flags = reader.take(/\(\?([imsU]*)(?:-([imsU]+))?([:)])/y);
   if (flags) return { on: flags[1]!, off: flags[2] ?? '', isGroup: flags[3] === ':' };
-  const wrong = /^\(\?[imsU]*(?:-[imsU]*)?.?/su.exec(rest)![0];
-  throw new PatternError('invalid or unsupported Perl syntax', wrong);
+  const invalid = /^\(\?[imsU]*(?:-[imsU]*)?.?/su.exec(rest)![0];
+  throw new PatternError('invalid or unsupported Perl syntax', invalid);
 }
 
 export function applyFlagChange(flags: Flags, { on, off }: FlagChange): Flags {

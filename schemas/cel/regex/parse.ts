@@ -13,7 +13,7 @@ const escapedAssertions: Readonly<Record<string, Assertion>> = {
   B: 'no word edge',
 };
 
-const everything = rangeSet([[0, 0x10ffff]]);
+const anyCharacter = rangeSet([[0, 0x10ffff]]);
 const newline = rangeSet([[10, 10]]);
 
 /** Parses RE2 syntax as accepted by Go's regexp package. Throws PatternError. */
@@ -61,7 +61,7 @@ class Parser {
     if (reader.text[reader.at] === '[') return { kind: 'set', set: parseClass(reader, flags.i) };
     if (reader.text[reader.at] === '\\') return this.escape(flags);
     const character = reader.take(/./suy)![0];
-    if (character === '.') return { kind: 'set', set: flags.s ? everything : negated(newline) };
+    if (character === '.') return { kind: 'set', set: flags.s ? anyCharacter : negated(newline) };
     if (character === '^') return { kind: 'assertion', assertion: flags.m ? 'line start' : 'text start' };
     if (character === '$') return { kind: 'assertion', assertion: flags.m ? 'line end' : 'text end' };
     return literal(character.codePointAt(0)!, flags);

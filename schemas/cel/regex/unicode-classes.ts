@@ -12,12 +12,12 @@ S Symbol, Sc Currency_Symbol, Sk Modifier_Symbol, Sm Math_Symbol, So Other_Symbo
 Z Separator, Zl Line_Separator, Zp Paragraph_Separator, Zs Space_Separator`;
 
 /** Names are compared without regard to case, spaces, hyphens and underscores. */
-const plain = (name: string) => name.replaceAll(/[-_ ]/g, '').toLowerCase();
+const normalizeName = (name: string) => name.replaceAll(/[-_ ]/g, '').toLowerCase();
 
 const categoryNames = new Map(
   categories.split(',').flatMap((entry) => {
     const names = entry.trim().split(' ');
-    return names.map((name) => [plain(name), names[0]!] as const);
+    return names.map((name) => [normalizeName(name), names[0]!] as const);
   }),
 );
 
@@ -34,7 +34,7 @@ export function unicodeClass(name: string): CharacterSet | undefined {
 const CACHED_NAMES_MAX = 1_000;
 
 function classNamed(name: string): CharacterSet | undefined {
-  const key = plain(name);
+  const key = normalizeName(name);
   if (key === 'any') return rangeSet([[0, 0x10ffff]]);
   if (key === 'ascii') return rangeSet([[0, 0x7f]]);
   if (key === 'assigned') return negated(withProperty('gc=Cn')!);

@@ -115,10 +115,10 @@ class Check {
 
   totalErrors(path: string): FieldError[] {
     if (this.total <= SCHEMA_COST_MAX) return [];
-    const most = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, EXPENSIVE_SHOWN);
+    const mostExpensive = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, EXPENSIVE_SHOWN);
     const what = 'x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema';
     return [
-      ...most.map((rule) =>
+      ...mostExpensive.map((rule) =>
         forbidden(
           rule.path,
           'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema',
@@ -143,11 +143,11 @@ function* childrenOf({ schema, path, declared, count, withoutOld }: SchemaNode):
     part: JsonSchema,
     at: string,
     type: Declared | undefined,
-    most: number | undefined,
+    max: number | undefined,
     uncorrelated = withoutOld,
   ) => {
     const isResource = part['x-kubernetes-embedded-resource'] === true;
-    return { schema: part, path: `${path}.${at}`, declared: type, count: most, isResource, withoutOld: uncorrelated };
+    return { schema: part, path: `${path}.${at}`, declared: type, count: max, isResource, withoutOld: uncorrelated };
   };
   const values = valuesSchema(schema);
   if (values) yield child(values, 'additionalProperties', declared?.element, counted(schema.maxProperties));

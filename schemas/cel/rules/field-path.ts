@@ -3,9 +3,9 @@ import { type JsonSchema, valuesSchema } from '../types/json-schema.js';
 const STEP = /\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\]/sy;
 const escapes: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
-function unescaped(text: string): string | undefined {
-  const bad = /\\[^abfnrtv'\\]/s.test(text);
-  return bad ? undefined : text.replace(/\\(.)/gs, (_, character: string) => escapes[character] ?? character);
+function unescapeText(text: string): string | undefined {
+  const invalid = /\\[^abfnrtv'\\]/s.test(text);
+  return invalid ? undefined : text.replace(/\\(.)/gs, (_, character: string) => escapes[character] ?? character);
 }
 
 /**
@@ -18,7 +18,7 @@ export function fieldPathOf(text: string, schema: JsonSchema): string | undefine
   STEP.lastIndex = 0;
   while (STEP.lastIndex < text.length) {
     const match = STEP.exec(text);
-    const name: string | undefined = match?.[1] ?? (match?.[2] === undefined ? undefined : unescaped(match[2]));
+    const name: string | undefined = match?.[1] ?? (match?.[2] === undefined ? undefined : unescapeText(match[2]));
     if (name === undefined || !at) return undefined;
     const isField: boolean = at.properties !== undefined;
     path += isField ? `${path && '.'}${name}` : `[${name}]`;

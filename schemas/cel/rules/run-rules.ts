@@ -36,9 +36,10 @@ const OUT_OF_BUDGET = 'validation failed due to running out of cost budget, no f
 
 /** Evaluates a node's own rules for one value. Transition rules are skipped if there is no old value. */
 export function runRules(node: RulesNode, walk: Walk, target: ValueAtPath): void {
-  const self = adapted(node, target.value);
+  const self = adaptValue(node, target.value);
   const hasOld = target.old !== undefined && target.old !== null;
-  const oldSelf = hasOld && node.rules.some(({ usesOldSelf }) => usesOldSelf) ? adapted(node, target.old) : undefined;
+  const oldSelf =
+    hasOld && node.rules.some(({ usesOldSelf }) => usesOldSelf) ? adaptValue(node, target.old) : undefined;
   for (const compiled of node.rules) {
     if (walk.budget <= 0) return exhaust(node, walk, target);
     const isOptional = compiled.rule.optionalOldSelf === true;
@@ -58,7 +59,7 @@ function exhaust(node: RulesNode, walk: Walk, { path }: ValueAtPath): void {
  * Returns undefined for a time or duration that the schema accepted but CEL cannot parse. The rule then fails because
  * the variable is missing.
  */
-function adapted({ adapt }: RulesNode, value: unknown): Value | undefined {
+function adaptValue({ adapt }: RulesNode, value: unknown): Value | undefined {
   try {
     return adapt(value);
   } catch (failure) {

@@ -55,7 +55,7 @@ export function compileFold(node: Fold, outer: Scope): Run {
   const step = compileStep(node.step, accumulator[0]!, scope);
   return (frame) => {
     const over = range(frame);
-    frame.slots[accumulator[0]!] = unshared(start(frame));
+    frame.slots[accumulator[0]!] = copyIfEmpty(start(frame));
     forEach(over, frame, () => {
       frame.slots[accumulator[0]!] = step(frame);
       frame.charge(0.1); // Even an empty iteration takes time.
@@ -66,7 +66,7 @@ export function compileFold(node: Fold, outer: Scope): Run {
 }
 
 /** Copies an empty accumulator: the loop mutates it, and constants are shared by all evaluations. */
-function unshared(value: Value): Value {
+function copyIfEmpty(value: Value): Value {
   if (value instanceof ItemList && value.size === 0) return new ItemList([]);
   return value instanceof EntryMap && value.size === 0 ? new EntryMap(new Map()) : value;
 }

@@ -121,25 +121,25 @@ interface Macro {
 
 const NAME = 'argument must be a simple name';
 const IDENTIFIER = 'argument is not an identifier';
-const one = (expand: Expand, complaint: string): Macro => ({ variables: 1, expand, errorMessage: complaint });
+const unary = (expand: Expand, complaint: string): Macro => ({ variables: 1, expand, errorMessage: complaint });
 const two = (expand: Expand): Macro => ({ variables: 2, expand, errorMessage: NAME });
 
 /** Keyed by name and argument count. */
 const macros = new Map<string, Macro>([
-  ['all/2', one(all, NAME)],
+  ['all/2', unary(all, NAME)],
   ['all/3', two(all)],
-  ['exists/2', one(exists, NAME)],
+  ['exists/2', unary(exists, NAME)],
   ['exists/3', two(exists)],
-  ['exists_one/2', one(existsOne, NAME)],
+  ['exists_one/2', unary(existsOne, NAME)],
   ['exists_one/3', two(existsOne)],
-  ['existsOne/2', one(existsOne, NAME)],
+  ['existsOne/2', unary(existsOne, NAME)],
   ['existsOne/3', two(existsOne)],
-  ['map/2', one(map, IDENTIFIER)],
-  ['map/3', one(map, IDENTIFIER)],
-  ['filter/2', one(filter, IDENTIFIER)],
-  ['sortBy/2', one(sortBy, IDENTIFIER)],
-  ['optMap/2', one(optional(false), 'optMap() variable name must be a simple identifier')],
-  ['optFlatMap/2', one(optional(true), 'optFlatMap() variable name must be a simple identifier')],
+  ['map/2', unary(map, IDENTIFIER)],
+  ['map/3', unary(map, IDENTIFIER)],
+  ['filter/2', unary(filter, IDENTIFIER)],
+  ['sortBy/2', unary(sortBy, IDENTIFIER)],
+  ['optMap/2', unary(optional(false), 'optMap() variable name must be a simple identifier')],
+  ['optFlatMap/2', unary(optional(true), 'optFlatMap() variable name must be a simple identifier')],
   ['transformList/3', two(map)],
   ['transformList/4', two(map)],
   ['transformMap/3', two(toMap(true))],
@@ -150,8 +150,8 @@ const macros = new Map<string, Macro>([
 
 function checkMacroVariables({ variables, errorMessage }: Macro, args: Args): SourceError | undefined {
   const names = args.slice(0, variables);
-  const bad = names.find((arg) => arg.kind !== 'identifier');
-  if (bad) return { at: bad.at, message: errorMessage };
+  const invalid = names.find((arg) => arg.kind !== 'identifier');
+  if (invalid) return { at: invalid.at, message: errorMessage };
   const [first, second] = names as (Expression & { kind: 'identifier' })[];
   if (second && first!.name === second.name)
     return { at: second.at, message: `duplicate variable name: ${first!.name}` };

@@ -31,16 +31,16 @@ function partsOf(token: string): Parts {
 export function unquote(token: string): string | undefined {
   const { raw, body } = partsOf(token);
   if (raw || !body.includes('\\')) return body;
-  let good = true;
+  let isValid = true;
   const text = body.replace(ESCAPE, (_, name?: string, ...codes: (string | undefined)[]) => {
     if (name !== undefined) return simple[name]!;
     const [hex, short, long, octal] = codes;
     const code = octal === undefined ? Number.parseInt((hex ?? short ?? long)!, 16) : Number.parseInt(octal, 8);
     if (code <= 0x10ffff && (code < 0xd800 || code > 0xdfff)) return String.fromCodePoint(code);
-    good = false;
+    isValid = false;
     return '';
   });
-  return good ? text : undefined;
+  return isValid ? text : undefined;
 }
 
 /**

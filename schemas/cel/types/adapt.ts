@@ -12,7 +12,7 @@ import { type JsonSchema, valuesSchema, withObjectMeta } from './json-schema.js'
 /** Converts part of an API object to a CEL value. Throws a Failure if it does not match its schema. */
 export type Adapter = (raw: unknown) => Value;
 
-const bad = (wanted: string): never => {
+const throwMismatch = (wanted: string): never => {
   throw new Failure(`invalid data, expected ${wanted}`);
 };
 
@@ -21,7 +21,7 @@ export function adapterOf(schema: JsonSchema, isResource = false): Adapter {
   const adapt = adapterOfValue(isResource ? withObjectMeta(schema) : schema);
   return (raw) => {
     if (raw !== null && raw !== undefined) return adapt(raw);
-    return schema.nullable ? null : bad('a value, got null for schema with nullable=false');
+    return schema.nullable ? null : throwMismatch('a value, got null for schema with nullable=false');
   };
 }
 
@@ -33,15 +33,15 @@ function adapterOfValue(schema: JsonSchema): Adapter {
     case 'integer':
       return toInt;
     case 'number':
-      return (raw) => (typeof raw === 'number' || raw instanceof Number ? Number(raw) : bad('float'));
+      return (raw) => (typeof raw === 'number' || raw instanceof Number ? Number(raw) : throwMismatch('float'));
     case 'boolean':
-      return (raw) => (typeof raw === 'boolean' ? raw : bad('bool'));
+      return (raw) => (typeof raw === 'boolean' ? raw : throwMismatch('bool'));
     case 'array':
       return listAdapter(schema);
     case 'object':
       return objectAdapter(schema);
     default:
-      return () => bad('a type');
+      return () => throwMismatch('a type');
   }
 }
 
@@ -49,19 +49,21 @@ function toInt(raw: unknown): bigint {
   if (typeof raw === 'number' && Number.isInteger(raw)) return BigInt(raw);
   // An ExactNumber: use its exact digits.
   const exact = raw instanceof Number ? plainNumber(JSON.stringify(raw)) : undefined;
-  return typeof exact === 'bigint' ? exact : bad('int');
+  return typeof exact === 'bigint' ? exact : throwMismatch('int');
 }
 
-const toText = (raw: unknown) => (typeof raw === 'string' ? raw : bad('string'));
+const toText = (raw: unknown) => (typeof raw === 'string' ? raw : throwMismatch('string'));
 
 const texts: ReadonlyMap<string | undefined, Adapter> = new Map<string, Adapter>(
   Object.entries({
-    duration: (raw: unknown) => new Duration(parseSchemaDuration(toText(raw)) ?? bad('a duration')),
-    date: (raw: unknown) => toTimestamp(parseDate(toText(raw)) ?? bad('a date')),
-    'date-time': (raw: unknown) => toTimestamp(parseDateTime(toText(raw)) ?? bad('a date-time')),
+    duration: (raw: unknown) => new Duration(parseSchemaDuration(toText(raw)) ?? throwMismatch('a duration')),
+    date: (raw: unknown) => toTimestamp(parseDate(toText(raw)) ?? throwMismatch('a date')),
+    'date-time': (raw: unknown) => toTimestamp(parseDateTime(toText(raw)) ?? throwMismatch('a date-time')),
     byte: (raw: unknown) => {
       const text = toText(raw);
-      return illegalBase64At(text) === undefined ? new Uint8Array(Buffer.from(text, 'base64')) : bad('base64');
+      return illegalBase64At(text) === undefined
+        ? new Uint8Array(Buffer.from(text, 'base64'))
+        : throwMismatch('base64');
     },
   }),
 );
@@ -72,11 +74,13 @@ function toTimestamp({ seconds, nanos, offsetSeconds }: Instant): Timestamp {
 
 function listAdapter(schema: JsonSchema): Adapter {
   const { items } = schema;
-  if (!items) return () => bad('Items with a non-empty Schema');
+  if (!items) return () => throwMismatch('Items with a non-empty Schema');
   const adapt = adapterOf(items, items['x-kubernetes-embedded-resource']);
   const keys = listKeys(schema);
   return (raw) =>
-    Array.isArray(raw) ? new DataList(raw, adapt, keys) : bad('an array for the provided schema with type=array');
+    Array.isArray(raw)
+      ? new DataList(raw, adapt, keys)
+      : throwMismatch('an array for the provided schema with type=array');
 }
 
 /** Returns undefined for lists in which order is significant. */
@@ -102,7 +106,8 @@ function objectAdapter(schema: JsonSchema): Adapter {
       ? mapAdapter(values)
       : structAdapter(isEmbedded ? withObjectMeta(schema) : schema);
   return (raw) => {
-    if (typeof raw !== 'object' || Array.isArray(raw)) return bad('a map for the provided schema with type=object');
+    if (typeof raw !== 'object' || Array.isArray(raw))
+      return throwMismatch('a map for the provided schema with type=object');
     return wrap(raw as Raw);
   };
 }

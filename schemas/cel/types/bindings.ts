@@ -1,7 +1,7 @@
 import { type CelType, composite, DYN, sameType } from './type.js';
 
 const nullable = new Set(['opaque', 'object', 'duration', 'timestamp', 'null']);
-const wild = (type: CelType) => type.kind === 'dyn' || type.kind === 'error';
+const isWildcard = (type: CelType) => type.kind === 'dyn' || type.kind === 'error';
 
 /** The types inferred so far for an expression's type parameters. */
 export class Bindings {
@@ -49,7 +49,7 @@ export class Bindings {
       if (known !== undefined) return known;
     }
     if (from.kind === 'parameter') return this.unify(from, to) ?? false;
-    if (wild(from) || wild(to)) return true;
+    if (isWildcard(from) || isWildcard(to)) return true;
     if (from.kind === 'null') return nullable.has(to.kind);
     if (to.kind === 'null') return nullable.has(from.kind);
     if (from.kind === 'type') return to.kind === 'type';

@@ -80,16 +80,16 @@ function declareText(schema: JsonSchema): Declared {
 function declareList({ items, maxItems }: JsonSchema, name: string): Declared | undefined {
   const element = items && declare(items, items['x-kubernetes-embedded-resource'] === true, `${name}.@idx`);
   if (!element) return undefined;
-  const most = Math.floor((REQUEST_BYTES - 2) / (element.bytesMin + 1));
-  return { type: listOf(element.type), elementsMax: limit(maxItems, most), bytesMin: 2, element };
+  const max = Math.floor((REQUEST_BYTES - 2) / (element.bytesMin + 1));
+  return { type: listOf(element.type), elementsMax: limit(maxItems, max), bytesMin: 2, element };
 }
 
 function declareMap(schema: JsonSchema, name: string): Declared | undefined {
   const values = valuesSchema(schema)!;
   const element = declare(values, values['x-kubernetes-embedded-resource'] === true, `${name}.@elem`);
   if (!element) return undefined;
-  const most = Math.floor((REQUEST_BYTES - 2) / (element.bytesMin + 6));
-  const elementsMax = limit(schema.maxProperties, most);
+  const max = Math.floor((REQUEST_BYTES - 2) / (element.bytesMin + 6));
+  const elementsMax = limit(schema.maxProperties, max);
   return { type: mapOf(STRING, element.type), elementsMax, bytesMin: 2, element, key: KEY };
 }
 

@@ -10,10 +10,10 @@ function compareStrings(a: string, b: string): number {
   let at = 0;
   while (at < length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
   if (at === length) return a.length - b.length;
-  return lifted(a.charCodeAt(at)) - lifted(b.charCodeAt(at));
+  return codePointOrder(a.charCodeAt(at)) - codePointOrder(b.charCodeAt(at));
 }
 
-const lifted = (unit: number) => (unit >= 0xe000 ? unit - 0x2000 : unit >= 0xd800 ? unit + 0x2000 : unit);
+const codePointOrder = (unit: number) => (unit >= 0xe000 ? unit - 0x2000 : unit >= 0xd800 ? unit + 0x2000 : unit);
 
 const order = (a: bigint | number, b: bigint | number) => (a < b ? -1 : a > b ? 1 : 0);
 

@@ -34,7 +34,7 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return Math.sign(Buffer.compare(a, b));
 }
 
-function nested(a: Value, b: Value, meter: Meter): boolean {
+function equalNested(a: Value, b: Value, meter: Meter): boolean {
   meter.charge(NESTED_COST);
   return equal(a, b, meter);
 }
@@ -42,7 +42,7 @@ function nested(a: Value, b: Value, meter: Meter): boolean {
 function equalLists(a: ListValue, b: ListValue, meter: Meter): boolean {
   if (a.size !== b.size) return false;
   if (a.keys) return equalByKeys(a, b, a.keys, meter);
-  for (let i = 0; i < a.size; i++) if (!nested(a.at(i), b.at(i), meter)) return false;
+  for (let i = 0; i < a.size; i++) if (!equalNested(a.at(i), b.at(i), meter)) return false;
   return true;
 }
 
@@ -51,7 +51,7 @@ function equalByKeys(a: ListValue, b: ListValue, keys: ListKeys, meter: Meter): 
   for (let i = 0; i < b.size; i++) {
     const item = b.at(i);
     const at = known.get(keys.keyOf(item));
-    if (at === undefined || (keys.type === 'map' && !nested(a.at(at), item, meter))) return false;
+    if (at === undefined || (keys.type === 'map' && !equalNested(a.at(at), item, meter))) return false;
   }
   return true;
 }
@@ -86,7 +86,7 @@ function equalMaps(a: MapValue, b: MapValue, meter: Meter): boolean {
   if (a instanceof ObjectValue && b instanceof ObjectValue) return equalObjects(a, b, meter);
   for (const key of a.keys()) {
     const [left, right] = [a.find(key), b.find(key)];
-    if (left === undefined || right === undefined ? left !== right : !nested(left, right, meter)) return false;
+    if (left === undefined || right === undefined ? left !== right : !equalNested(left, right, meter)) return false;
   }
   return true;
 }
@@ -98,7 +98,7 @@ function equalObjects(a: ObjectValue, b: ObjectValue, meter: Meter): boolean {
     const [left, right] = a.shape.adapters.has(name)
       ? [a.field(name), b.field(name)]
       : [plainValue(a.raw[name]), plainValue(Object.hasOwn(b.raw, name) ? b.raw[name] : a.raw[name])];
-    if (left === undefined || right === undefined ? left !== right : !nested(left, right, meter)) return false;
+    if (left === undefined || right === undefined ? left !== right : !equalNested(left, right, meter)) return false;
   }
   return true;
 }

@@ -23,7 +23,7 @@ export function isNumeric(value: Value): value is Numeric {
   return typeof value === 'bigint' || typeof value === 'number' || value instanceof Uint;
 }
 
-const whole = (value: bigint | Uint): bigint => (typeof value === 'bigint' ? value : value.value);
+const toBigInt = (value: bigint | Uint): bigint => (typeof value === 'bigint' ? value : value.value);
 
 /**
  * Compares across numeric types, returning -1, 0, 1, or NaN if either is NaN. As in Go, an int is converted to a double
@@ -31,10 +31,13 @@ const whole = (value: bigint | Uint): bigint => (typeof value === 'bigint' ? val
  */
 export function compareNumbers(a: Numeric, b: Numeric): number {
   if (typeof a === 'number' || typeof b === 'number') {
-    const [left, right] = [typeof a === 'number' ? a : Number(whole(a)), typeof b === 'number' ? b : Number(whole(b))];
+    const [left, right] = [
+      typeof a === 'number' ? a : Number(toBigInt(a)),
+      typeof b === 'number' ? b : Number(toBigInt(b)),
+    ];
     return left < right ? -1 : left > right ? 1 : left === right ? 0 : Number.NaN;
   }
-  const [left, right] = [whole(a), whole(b)];
+  const [left, right] = [toBigInt(a), toBigInt(b)];
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
@@ -46,7 +49,7 @@ export type Arithmetic = '+' | '-' | '*' | '/' | '%';
  */
 export function calculate(operator: Arithmetic, a: Numeric, b: Value): Numeric {
   if (typeof a === 'bigint') return typeof b === 'bigint' ? toInt(integral(operator, a, b)) : noSuchOverload();
-  if (typeof a === 'number') return typeof b === 'number' ? floating(operator, a, b) : noSuchOverload();
+  if (typeof a === 'number') return typeof b === 'number' ? floatArithmetic(operator, a, b) : noSuchOverload();
   return b instanceof Uint ? toUint(integral(operator, a.value, b.value)) : noSuchOverload();
 }
 
@@ -60,7 +63,7 @@ function integral(operator: Arithmetic, a: bigint, b: bigint): bigint {
   return a % b;
 }
 
-function floating(operator: Arithmetic, a: number, b: number): number {
+function floatArithmetic(operator: Arithmetic, a: number, b: number): number {
   if (operator === '+') return a + b;
   if (operator === '-') return a - b;
   if (operator === '*') return a * b;

@@ -11,10 +11,10 @@ const REPLACEMENT = '\ufffd';
  * Normalizes line breaks and removes byte order marks. Throws YamlSyntaxError, with the line, for an invalid encoding.
  */
 export function decodeText(bytes: Uint8Array): string {
-  return decoded(bytes).replace(LINE_ENDS, '\n').replace(BYTE_ORDER_MARKS, '');
+  return decodeBytes(bytes).replace(LINE_ENDS, '\n').replace(BYTE_ORDER_MARKS, '');
 }
 
-function decoded(bytes: Uint8Array): string {
+function decodeBytes(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);

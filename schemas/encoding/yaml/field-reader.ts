@@ -39,7 +39,7 @@ export class FieldReader {
   }
 
   text(value: unknown, path: string, fallback = ''): string {
-    return this.#typed(value, path, fallback, 'must be a string', (it) => typeof it === 'string');
+    return this.#typed(value, path, fallback, 'must be a string', (item) => typeof item === 'string');
   }
 
   texts(value: unknown, path: string): readonly string[] {
@@ -47,16 +47,16 @@ export class FieldReader {
   }
 
   flag(value: unknown, path: string, fallback = false): boolean {
-    return this.#typed(value, path, fallback, 'must be true or false', (it) => typeof it === 'boolean');
+    return this.#typed(value, path, fallback, 'must be true or false', (item) => typeof item === 'boolean');
   }
 
   wholeNumber(value: unknown, path: string, fallback = 0): number {
     return this.#typed(value, path, fallback, 'must be a whole number', Number.isInteger);
   }
 
-  #typed<T>(value: unknown, path: string, fallback: T, reason: string, is: (value: unknown) => boolean): T {
+  #typed<T>(value: unknown, path: string, fallback: T, reason: string, isValid: (value: unknown) => boolean): T {
     if (value === undefined || value === null) return fallback;
-    if (is(value)) return value as T;
+    if (isValid(value)) return value as T;
     this.reject(typeInvalid(path, value, reason));
     return fallback;
   }

@@ -45,7 +45,7 @@ function numberOf(text: string): PlainValue | undefined {
   // If the number starts with a dot, underscores must be between digits.
   if (text.startsWith('.') && ODD_UNDERSCORE.test(text)) return undefined;
   const digits = text.replaceAll('_', '');
-  const whole = wholeOf(digits);
+  const whole = parseWhole(digits);
   if (whole) return whole;
   const value = FLOAT.test(digits) ? Number(digits) : Number.NaN;
   return Number.isFinite(value) ? { type: 'float', value } : undefined;
@@ -60,7 +60,7 @@ const UINT64_MAX = 2n ** 64n - 1n;
 /**
  * Also returns undefined on 64-bit overflow. Such a number is then a float if it is decimal, and a string otherwise.
  */
-function wholeOf(digits: string): PlainValue | undefined {
+function parseWhole(digits: string): PlainValue | undefined {
   const found = digits.length <= WHOLE_LENGTH_MAX ? WHOLE.exec(digits) : null;
   if (!found) return undefined;
   const [, sign = '', based, decimal] = found;

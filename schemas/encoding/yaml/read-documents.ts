@@ -13,14 +13,14 @@ interface Part {
 /** Skips empty documents. For `texts`, see NodeValues. Throws YamlSyntaxError with the line number in the file. */
 export function readDocuments(bytes: Uint8Array, texts?: ReadonlySet<string>): ParsedText[] {
   const text = decodeText(bytes);
-  return partsOf(text.endsWith('\n') ? text : `${text}\n`)
+  return splitDocuments(text.endsWith('\n') ? text : `${text}\n`)
     .flatMap((part) => valuesIn(part, texts))
     .filter(({ value }) => value !== null);
 }
 
 const SEPARATOR = /^---(.*)\n/gm;
 
-function partsOf(text: string): Part[] {
+function splitDocuments(text: string): Part[] {
   const parts: Part[] = [];
   let start = 0;
   let firstLine = 1;

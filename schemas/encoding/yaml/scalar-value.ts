@@ -17,7 +17,7 @@ export function scalarValue({ text, isPlain, tag, line }: YamlScalar): PlainValu
     case 'float':
     case 'bool':
     case 'null':
-      return tagged(text, wanted, line);
+      return taggedValue(text, wanted, line);
     case 'timestamp':
       if (!DATE.test(text)) throw cannotBe(text, 'str', wanted, line);
       break;
@@ -25,7 +25,7 @@ export function scalarValue({ text, isPlain, tag, line }: YamlScalar): PlainValu
   return { type: 'str', value: text };
 }
 
-function tagged(text: string, wanted: string, line: number): PlainValue {
+function taggedValue(text: string, wanted: string, line: number): PlainValue {
   const found = plainValue(text);
   if (found.type === wanted || (found.type === 'uint' && wanted === 'int')) return found;
   if (found.type === 'int' && wanted === 'float') return { type: 'float', value: Number(found.value) };

@@ -67,10 +67,10 @@ const metadataOf = (name: string, parts: readonly string[] = []) => ({
 });
 
 /** Collects the rules of an aggregated role's members, without duplicates. */
-function aggregated(whole: string, roles: readonly RoleEntry[]): IPolicyRule[] {
+function aggregateRules(whole: string, roles: readonly RoleEntry[]): IPolicyRule[] {
   const rules: IPolicyRule[] = [];
   for (const role of roles.filter(({ aggregatesTo }) => aggregatesTo.includes(whole))) {
-    for (const rule of role.aggregates ? aggregated(role.aggregates, roles) : role.rules) {
+    for (const rule of role.aggregates ? aggregateRules(role.aggregates, roles) : role.rules) {
       if (!rules.some((other) => deepEqual(rule, other))) rules.push(rule);
     }
   }
@@ -81,7 +81,7 @@ function clusterRole({ name, aggregatesTo, aggregates, rules }: RoleEntry, all: 
   const role = { apiVersion, kind: 'ClusterRole', metadata: metadataOf(name, aggregatesTo) };
   if (!aggregates) return { ...role, rules };
   const clusterRoleSelectors = [{ matchLabels: { [`${AGGREGATE}${aggregates}`]: 'true' } }];
-  return { ...role, aggregationRule: { clusterRoleSelectors }, rules: aggregated(aggregates, all) };
+  return { ...role, aggregationRule: { clusterRoleSelectors }, rules: aggregateRules(aggregates, all) };
 }
 
 function subjectOf(text: string): ISubject {

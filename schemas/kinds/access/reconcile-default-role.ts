@@ -26,11 +26,12 @@ export function reconcileDefaultRole(existing: KubeObject, expected: NewObject):
     },
   };
   const { rules, subjects, aggregationRule } = expected as Expected;
-  const has = existing as Expected;
-  if (rules) next['rules'] = [...(has.rules ?? []), ...rules.filter((rule) => !isCovered(rule, has.rules ?? []))];
-  if (subjects) next['subjects'] = union(has.subjects ?? [], subjects);
+  const current = existing as Expected;
+  if (rules)
+    next['rules'] = [...(current.rules ?? []), ...rules.filter((rule) => !isCovered(rule, current.rules ?? []))];
+  if (subjects) next['subjects'] = union(current.subjects ?? [], subjects);
   if (aggregationRule) {
-    const selectors = union(has.aggregationRule?.clusterRoleSelectors ?? [], aggregationRule.clusterRoleSelectors);
+    const selectors = union(current.aggregationRule?.clusterRoleSelectors ?? [], aggregationRule.clusterRoleSelectors);
     next['aggregationRule'] = { clusterRoleSelectors: selectors };
   }
   return deepEqual(next, existing) ? existing : (next as KubeObject);
@@ -44,7 +45,7 @@ interface Expected {
 
 const union = <T extends object>(own: readonly T[], more: readonly T[]): readonly T[] => [
   ...own,
-  ...more.filter((one) => !own.some((other) => deepEqual(one, other))),
+  ...more.filter((item) => !own.some((other) => deepEqual(item, other))),
 ];
 
 /** Whether every permission of the rule is granted by one of the others. Nearly always, one of them is identical. */

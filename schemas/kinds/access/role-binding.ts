@@ -70,7 +70,7 @@ function namesOf(subjects: readonly ISubject[] | undefined, wanted: string): str
     .join(', ');
 }
 
-const of = (namespaced: boolean) =>
+const defineBinding = (namespaced: boolean) =>
   ({
     group: RBAC_GROUP,
     version: 'v1',
@@ -96,14 +96,14 @@ const of = (namespaced: boolean) =>
   }) as const;
 
 export const roleBinding = defineKind<RoleBinding>({
-  ...of(true),
+  ...defineBinding(true),
   kind: 'RoleBinding',
   plural: 'rolebindings',
   schema: 'io.k8s.api.rbac.v1.RoleBinding',
 });
 
 export const clusterRoleBinding = defineKind<RoleBinding>({
-  ...of(false),
+  ...defineBinding(false),
   kind: 'ClusterRoleBinding',
   plural: 'clusterrolebindings',
   schema: 'io.k8s.api.rbac.v1.ClusterRoleBinding',

@@ -57,7 +57,7 @@ function validateRole(role: ClusterRole, namespaced: boolean): FieldError[] {
   return errors;
 }
 
-const of = (namespaced: boolean) =>
+const defineRole = (namespaced: boolean) =>
   ({
     group: RBAC_GROUP,
     version: 'v1',
@@ -70,14 +70,14 @@ const of = (namespaced: boolean) =>
   }) as const;
 
 export const role = defineKind<ClusterRole>({
-  ...of(true),
+  ...defineRole(true),
   kind: 'Role',
   plural: 'roles',
   schema: 'io.k8s.api.rbac.v1.Role',
 });
 
 export const clusterRole = defineKind<ClusterRole>({
-  ...of(false),
+  ...defineRole(false),
   kind: 'ClusterRole',
   plural: 'clusterroles',
   schema: 'io.k8s.api.rbac.v1.ClusterRole',

@@ -42,8 +42,8 @@ const findForbiddenName = ({ names }: RequestedCertificate, allowed: readonly Al
 /** Key encipherment is optional, because it applies only to RSA keys. */
 function kubeletUsages(usages: readonly string[], purpose: string): string | undefined {
   const wanted = ['digital signature', 'key encipherment', purpose];
-  const has = new Set(usages);
-  const hasRequired = wanted.every((usage) => has.has(usage) || usage === 'key encipherment');
+  const present = new Set(usages);
+  const hasRequired = wanted.every((usage) => present.has(usage) || usage === 'key encipherment');
   if (hasRequired && usages.every((usage) => wanted.includes(usage))) return undefined;
   return `usages did not match [${wanted.toSorted().join(' ')}]`;
 }

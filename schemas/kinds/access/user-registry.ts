@@ -35,10 +35,10 @@ const isText = (value: unknown): boolean => value === undefined || typeof value 
 
 function parseUser(text: string): RegisteredUser | undefined {
   try {
-    const person = JSON.parse(text) as RegisteredUser;
-    const { name, groups, since, until, refusedBefore } = person;
+    const user = JSON.parse(text) as RegisteredUser;
+    const { name, groups, since, until, refusedBefore } = user;
     const isUser = typeof name === 'string' && Array.isArray(groups);
-    return isUser && [since, until, refusedBefore].every(isText) ? person : undefined;
+    return isUser && [since, until, refusedBefore].every(isText) ? user : undefined;
   } catch {
     return undefined;
   }
@@ -48,12 +48,12 @@ function parseUser(text: string): RegisteredUser | undefined {
 export function readRegisteredUsers(
   configMap: Readonly<Record<string, unknown>> | undefined,
 ): ReadonlyMap<string, RegisteredUser> {
-  const people = new Map<string, RegisteredUser>();
+  const users = new Map<string, RegisteredUser>();
   for (const [key, text] of Object.entries((configMap?.['data'] ?? {}) as Readonly<Record<string, string>>)) {
-    const person = parseUser(text);
-    if (person) people.set(key, person);
+    const user = parseUser(text);
+    if (user) users.set(key, user);
   }
-  return people;
+  return users;
 }
 
 /** Whether the user was removed so long ago that all of their certificates have expired. */

@@ -27,7 +27,7 @@ const isCpuUtilization = ({ type, resource }: Input<IMetricSpec>): boolean =>
   type === 'Resource' && resource?.name === 'cpu' && resource.target?.averageUtilization !== undefined;
 
 /** Changes the case of each field's first letter. Kubernetes writes the behavior annotation with its Go field names. */
-function recased(value: unknown, change: (first: string) => string): unknown {
+function recaseKeys(value: unknown, change: (first: string) => string): unknown {
   return JSON.parse(JSON.stringify(value), (_key, inner: unknown) => {
     if (typeof inner !== 'object' || inner === null || Array.isArray(inner)) return inner;
     return Object.fromEntries(Object.entries(inner).map(([key, of]) => [change(key.charAt(0)) + key.slice(1), of]));
@@ -39,7 +39,7 @@ const lower = (first: string) => first.toLowerCase();
 
 /** Parses an annotation as a list of `type`. Returns undefined if it is malformed, so that it is ignored. */
 function listFrom(annotations: Annotations, name: string, type: string, convert: (item: Metric) => unknown) {
-  const items = parsed(annotations[name]);
+  const items = tryParseJson(annotations[name]);
   if (!Array.isArray(items)) return undefined;
   const converted = items.map((item: Metric | null) => conformTo(convert(item ?? {}), type));
   return converted.includes(undefined) ? undefined : converted;
@@ -56,7 +56,7 @@ function isShallow(text: string): boolean {
   return true;
 }
 
-function parsed(text = ''): unknown {
+function tryParseJson(text = ''): unknown {
   try {
     return isShallow(text) ? JSON.parse(text) : undefined;
   } catch {
@@ -83,7 +83,10 @@ function toStored(object: AutoscalerV1): KubeObject {
   const { targetCPUUtilizationPercentage: share, ...rest } = spec;
   const others = listFrom(annotations, METRICS, 'MetricSpec', specFromV1) ?? [];
   const metrics = share === undefined ? others : [...others, cpuMetric(share)];
-  const behavior = conformTo(recased(parsed(annotations[BEHAVIOR]) ?? {}, lower), 'HorizontalPodAutoscalerBehavior');
+  const behavior = conformTo(
+    recaseKeys(tryParseJson(annotations[BEHAVIOR]) ?? {}, lower),
+    'HorizontalPodAutoscalerBehavior',
+  );
   return {
     ...object,
     apiVersion: 'autoscaling/v2',
@@ -120,7 +123,7 @@ function fromStored(object: InputObject<IHorizontalPodAutoscaler>): KubeObject {
     ...withoutConversionAnnotations(metadata.annotations),
     ...(others.length > 0 ? { [METRICS]: JSON.stringify(others.map(specToV1)) } : {}),
     ...(currentMetrics?.length ? { [CURRENT_METRICS]: JSON.stringify(currentMetrics.map(statusToV1)) } : {}),
-    ...(behavior ? { [BEHAVIOR]: JSON.stringify(recased(behavior, upper)) } : {}),
+    ...(behavior ? { [BEHAVIOR]: JSON.stringify(recaseKeys(behavior, upper)) } : {}),
     ...(conditions?.length ? { [CONDITIONS]: JSON.stringify(conditions) } : {}),
   };
   return {

@@ -39,9 +39,12 @@ const SPEC: FieldMappings = {
 };
 
 /** The status has `current…` fields where the spec has `target…` fields. */
-const asStatus = (name: string) => name.replace(/^target(?=[.A-Z])/, 'current');
+const toStatusField = (name: string) => name.replace(/^target(?=[.A-Z])/, 'current');
 const STATUS: FieldMappings = Object.fromEntries(
-  Object.entries(SPEC).map(([source, mappings]) => [source, mappings.map(([v1, v2]) => [asStatus(v1), asStatus(v2)])]),
+  Object.entries(SPEC).map(([source, mappings]) => [
+    source,
+    mappings.map(([v1, v2]) => [toStatusField(v1), toStatusField(v2)]),
+  ]),
 );
 
 /** Annotations are not decoded by a schema, so a field may hold any JSON value. */

@@ -33,7 +33,7 @@ const FIELDS: readonly Bounds[] = [
 /** An invalid schedule, with Kubernetes' message. */
 export class ScheduleError extends Error {}
 
-function wholeNumber(text: string): bigint {
+function parseWholeNumber(text: string): bigint {
   const number = parseInteger(text);
   if (number === undefined) throw new ScheduleError(`failed to parse int from ${text}: ${integerError('Atoi', text)}`);
   if (number < 0) throw new ScheduleError(`negative number (${number}) not allowed: ${text}`);
@@ -42,7 +42,7 @@ function wholeNumber(text: string): bigint {
 
 function numberOrName(text: string, { min, names = [] }: Bounds): bigint {
   const index = names.indexOf(text.toLowerCase());
-  return index < 0 ? wholeNumber(text) : BigInt(index + min);
+  return index < 0 ? parseWholeNumber(text) : BigInt(index + min);
 }
 
 const isStar = (text: string): boolean => text === '*' || text === '?';
@@ -66,7 +66,7 @@ function rangeOf(text: string, bounds: Bounds): Range {
   const [range = '', stepText, ...more] = text.split('/');
   const [start, last] = rangeLimitsOf(text, range, bounds);
   if (more.length > 0) throw new ScheduleError(`too many slashes: ${text}`);
-  const step = stepText === undefined ? 1n : wholeNumber(stepText);
+  const step = stepText === undefined ? 1n : parseWholeNumber(stepText);
   // `5/15` runs up to the maximum.
   const end = stepText !== undefined && !range.includes('-') ? BigInt(bounds.max) : last;
   checkRange(text, { start, end, step }, bounds);

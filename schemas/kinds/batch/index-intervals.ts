@@ -49,9 +49,9 @@ export function sharedIndex(a: string, b: string, completions: number): number |
     parseIntervals(text, completions).filter((interval) => typeof interval !== 'string') as Interval[];
   const [ours, theirs] = [readable(a), readable(b)];
   for (let i = 0, k = 0; i < ours.length && k < theirs.length; ) {
-    const [one, other] = [ours[i]!, theirs[k]!];
-    if (one.first <= other.last && other.first <= one.last) return Math.max(one.first, other.first);
-    if (one.first <= other.first) i++;
+    const [first, other] = [ours[i]!, theirs[k]!];
+    if (first.first <= other.last && other.first <= first.last) return Math.max(first.first, other.first);
+    if (first.first <= other.first) i++;
     else k++;
   }
   return undefined;

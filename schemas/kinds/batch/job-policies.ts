@@ -31,10 +31,10 @@ const OPERATORS: readonly string[] = ['In', 'NotIn'];
 const STATUSES: readonly string[] = ['False', 'True', 'Unknown'];
 
 /** `["Count" "Ignore"]`, as Go prints a list. */
-const listed = (values: readonly string[]) => `[${values.map((value) => JSON.stringify(value)).join(' ')}]`;
+const formatList = (values: readonly string[]) => `[${values.map((value) => JSON.stringify(value)).join(' ')}]`;
 
 function checkChoice(errors: Errors, path: Path, value: string | undefined, supported: readonly string[]): void {
-  if (!value) errors.push(required(path, `valid values: ${listed(supported)}`));
+  if (!value) errors.push(required(path, `valid values: ${formatList(supported)}`));
   else if (!supported.includes(value)) errors.push(notSupported(path, value, supported));
 }
 

@@ -125,11 +125,11 @@ function validateChange(next: JobInput, previous: JobInput): FieldError[] {
 
 /** The first of these conditions that is True is shown as the Job's status. */
 function statusOf({ metadata, status = {} }: JobInput): string {
-  const is = (type: string) => conditionOf(status.conditions, type)?.status === 'True';
-  const ended = ['Complete', 'Failed'].find(is);
+  const conditionFor = (type: string) => conditionOf(status.conditions, type)?.status === 'True';
+  const ended = ['Complete', 'Failed'].find(conditionFor);
   if (ended) return ended;
   if (metadata.deletionTimestamp) return 'Terminating';
-  return ['Suspended', 'FailureTarget', 'SuccessCriteriaMet'].find(is) ?? 'Running';
+  return ['Suspended', 'FailureTarget', 'SuccessCriteriaMet'].find(conditionFor) ?? 'Running';
 }
 
 function completionsOf({ spec, status }: JobInput): string {

@@ -54,7 +54,7 @@ export class WallTimes {
   /** Returns the first matching minute of a day at or after minute `from`. */
   #minuteFrom(from: number): number | undefined {
     for (const hour of this.#hours) {
-      const minute = this.#minutes.find((one) => hour * 60 + one >= from);
+      const minute = this.#minutes.find((candidate) => hour * 60 + candidate >= from);
       if (minute !== undefined) return hour * 60 + minute;
     }
     return undefined;

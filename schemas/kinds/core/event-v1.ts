@@ -21,14 +21,14 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 const NEWER_NAMES = Object.fromEntries(Object.entries(NAMES).map(([newer, stored]) => [stored, newer]));
 
-function renamed(object: KubeObject, apiVersion: string, names: Readonly<Record<string, string>>): KubeObject {
+function renameFields(object: KubeObject, apiVersion: string, names: Readonly<Record<string, string>>): KubeObject {
   const { kind, apiVersion: _, metadata, ...fields } = object;
   const next: KubeObject = { kind, apiVersion, metadata };
   for (const name in fields) next[Object.hasOwn(names, name) ? names[name]! : name] = fields[name];
   return next;
 }
 
-const toStored = (object: KubeObject) => renamed({ regarding: {}, ...object }, 'v1', NAMES);
+const toStored = (object: KubeObject) => renameFields({ regarding: {}, ...object }, 'v1', NAMES);
 
 function seriesErrors({ series }: NewEvent): FieldError[] {
   const errors: FieldError[] = [];
@@ -90,7 +90,7 @@ export const eventV1 = defineKind<NewEvent>({
   shortNames: event.shortNames,
   schema: 'io.k8s.api.events.v1.Event',
   createOnUpdate: true,
-  conversion: { toStored, fromStored: (object) => renamed(object, 'events.k8s.io/v1', NEWER_NAMES) },
+  conversion: { toStored, fromStored: (object) => renameFields(object, 'events.k8s.io/v1', NEWER_NAMES) },
   selectableFields: {
     ...Object.fromEntries(
       ['kind', 'namespace', 'name', 'uid', 'apiVersion', 'resourceVersion', 'fieldPath'].map((field) => {

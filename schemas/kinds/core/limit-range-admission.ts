@@ -24,8 +24,8 @@ export function applyDefaultLimits({ metadata, spec }: Pod, { spec: range }: Lim
   const limit = range?.limits?.find(({ type }) => type === 'Container');
   if (!limit) return false;
   const given = [
-    ...(spec.containers ?? []).flatMap((one) => applyToContainer(one, 'container', limit)),
-    ...(spec.initContainers ?? []).flatMap((one) => applyToContainer(one, 'init container', limit)),
+    ...(spec.containers ?? []).flatMap((container) => applyToContainer(container, 'container', limit)),
+    ...(spec.initContainers ?? []).flatMap((container) => applyToContainer(container, 'init container', limit)),
   ];
   if (given.length === 0) return false;
   metadata.annotations = { ...metadata.annotations, [ANNOTATION]: `LimitRanger plugin set: ${given.join('; ')}` };
@@ -53,7 +53,7 @@ export function findLimitRangeViolation(type: string, object: KubeObject, { spec
 }
 
 function problemsOfPod({ spec }: Pod, limit: Limit): string[] {
-  if (limit.type === 'Pod') return problemsOf(limit, wholePod(spec));
+  if (limit.type === 'Pod') return problemsOf(limit, podRequirements(spec));
   if (limit.type !== 'Container') return [];
   return [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ resources = {} }) =>
     problemsOf(limit, resources),
@@ -61,7 +61,7 @@ function problemsOfPod({ spec }: Pod, limit: Limit): string[] {
 }
 
 /** Pod-level resources take precedence over the sum of the containers' resources. */
-function wholePod(spec: Pod['spec']): Requirements {
+function podRequirements(spec: Pod['spec']): Requirements {
   const whole = (which: keyof Requirements): ResourceList => {
     const { cpu, memory } = (spec.resources as Requirements | undefined)?.[which] ?? {};
     return { ...aggregateContainers(spec, which), ...(cpu && { cpu }), ...(memory && { memory }) };
@@ -74,26 +74,30 @@ function problemsOfClaim({ spec }: KubeObject, { type, min, max }: Limit): strin
   if (type !== 'PersistentVolumeClaim') return [];
   const requests: ResourceList = spec?.resources?.requests ?? {};
   return [
-    ...each(min, (name, least) => checkMin(`minimum ${name} usage per ${type} is ${least}`, least, requests[name])),
-    ...each(max, (name, most) => {
-      const rule = `maximum ${name} usage per ${type} is ${most}`;
-      return requests[name] === undefined ? `${rule}.  No request is specified` : checkMax(rule, most, requests[name]);
+    ...each(min, (name, minimum) =>
+      checkMin(`minimum ${name} usage per ${type} is ${minimum}`, minimum, requests[name]),
+    ),
+    ...each(max, (name, maximum) => {
+      const rule = `maximum ${name} usage per ${type} is ${maximum}`;
+      return requests[name] === undefined
+        ? `${rule}.  No request is specified`
+        : checkMax(rule, maximum, requests[name]);
     }),
   ];
 }
 
 function problemsOf({ type, min, max, maxLimitRequestRatio }: Limit, { requests = {}, limits = {} }: Requirements) {
   return [
-    ...each(min, (name, least) =>
-      checkMin(`minimum ${name} usage per ${type} is ${least}`, least, requests[name], limits[name]),
+    ...each(min, (name, minimum) =>
+      checkMin(`minimum ${name} usage per ${type} is ${minimum}`, minimum, requests[name], limits[name]),
     ),
-    ...each(max, (name, most) => {
-      const rule = `maximum ${name} usage per ${type} is ${most}`;
+    ...each(max, (name, maximum) => {
+      const rule = `maximum ${name} usage per ${type} is ${maximum}`;
       if (limits[name] === undefined) return `${rule}.  No limit is specified`;
-      return checkMax(rule, most, requests[name], limits[name]);
+      return checkMax(rule, maximum, requests[name], limits[name]);
     }),
-    ...each(maxLimitRequestRatio, (name, most) =>
-      checkRatio(`${name} max limit to request ratio per ${type} is ${most}`, most, requests[name], limits[name]),
+    ...each(maxLimitRequestRatio, (name, maximum) =>
+      checkRatio(`${name} max limit to request ratio per ${type} is ${maximum}`, maximum, requests[name], limits[name]),
     ),
   ];
 }
@@ -105,22 +109,22 @@ const each = (list: ResourceList = {}, problemOf: (name: string, amount: Amount)
     .sort()
     .flatMap((name) => problemOf(name, list[name]!) ?? []);
 
-function checkMin(rule: string, least: Amount, request?: Amount, limit?: Amount): string | undefined {
+function checkMin(rule: string, min: Amount, request?: Amount, limit?: Amount): string | undefined {
   if (request === undefined) return `${rule}.  No request is specified`;
-  if (compareQuantities(request, least) < 0) return `${rule}, but request is ${request}`;
-  return limit !== undefined && compareQuantities(limit, least) < 0 ? `${rule}, but limit is ${limit}` : undefined;
+  if (compareQuantities(request, min) < 0) return `${rule}, but request is ${request}`;
+  return limit !== undefined && compareQuantities(limit, min) < 0 ? `${rule}, but limit is ${limit}` : undefined;
 }
 
-function checkMax(rule: string, most: Amount, request?: Amount, limit?: Amount): string | undefined {
-  if (limit !== undefined && compareQuantities(limit, most) > 0) return `${rule}, but limit is ${limit}`;
-  return request !== undefined && compareQuantities(request, most) > 0
+function checkMax(rule: string, max: Amount, request?: Amount, limit?: Amount): string | undefined {
+  if (limit !== undefined && compareQuantities(limit, max) > 0) return `${rule}, but limit is ${limit}`;
+  return request !== undefined && compareQuantities(request, max) > 0
     ? `${rule}, but request is ${request}`
     : undefined;
 }
 
-function checkRatio(rule: string, most: Amount, request: Amount = 0, limit: Amount = 0): string | undefined {
+function checkRatio(rule: string, max: Amount, request: Amount = 0, limit: Amount = 0): string | undefined {
   if (milliOf(request) === 0) return `${rule}, but no request is specified or request is 0`;
   if (milliOf(limit) === 0) return `${rule}, but no limit is specified or limit is 0`;
   const ratio = milliOf(limit) / milliOf(request);
-  return ratio * 1000 > milliOf(most) ? `${rule}, but provided ratio is ${ratio.toFixed(6)}` : undefined;
+  return ratio * 1000 > milliOf(max) ? `${rule}, but provided ratio is ${ratio.toFixed(6)}` : undefined;
 }

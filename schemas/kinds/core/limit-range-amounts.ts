@@ -54,9 +54,9 @@ function checkRatio(errors: Errors, path: Path, item: Input<ILimitRangeItem>, na
   if (milliOf(ratio) < 1000) errors.push(invalid(at, ratio, `ratio ${text} is less than 1`));
   const [min, max] = [item.min?.[name], item.max?.[name]];
   if (min === undefined || max === undefined) return;
-  const most = milliOf(max) / milliOf(min);
-  if (!(milliOf(ratio) / 1000 > most)) return; // Negated so that NaN, from 0/0, passes.
-  errors.push(invalid(at, ratio, `ratio ${text} is greater than max/min = ${most.toFixed(6)}`));
+  const maximum = milliOf(max) / milliOf(min);
+  if (!(milliOf(ratio) / 1000 > maximum)) return; // Negated so that NaN, from 0/0, passes.
+  errors.push(invalid(at, ratio, `ratio ${text} is greater than max/min = ${maximum.toFixed(6)}`));
 }
 
 /** Huge pages and extended resources cannot be overcommitted, so their default request and limit must be equal. */

@@ -20,16 +20,16 @@ const TYPES: readonly string[] = ['Container', 'PersistentVolumeClaim', 'Pod'];
 const LISTS = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
 
 /** Fills the list's missing entries from the other lists. Returns the same list if nothing is missing. */
-function filled(list: ResourceList | undefined, ...others: readonly (ResourceList | undefined)[]) {
+function fillMissing(list: ResourceList | undefined, ...others: readonly (ResourceList | undefined)[]) {
   const all = Object.assign({}, ...others.toReversed(), list) as ResourceList;
   return Object.keys(all).length === Object.keys(list ?? {}).length ? list : all;
 }
 
 /** The default limit falls back to `max`. The default request falls back to the default limit, then to `min`. */
 function defaultContainerLimit(item: Input<ILimitRangeItem>): void {
-  const limits = filled(item.default, item.max);
+  const limits = fillMissing(item.default, item.max);
   if (limits !== item.default) item.default = limits;
-  const requests = filled(item.defaultRequest, limits, item.min);
+  const requests = fillMissing(item.defaultRequest, limits, item.min);
   if (requests !== item.defaultRequest) item.defaultRequest = requests;
 }
 

@@ -35,7 +35,8 @@ export function admitRuntimeClass({ metadata, spec }: Pod, runtimeClass: Runtime
       );
   }
   if (Object.keys(nodeSelector).length > 0) spec.nodeSelector = { ...spec.nodeSelector, ...nodeSelector };
-  if (tolerations?.length) spec.tolerations = merged([...(spec.tolerations ?? []), ...(tolerations as Toleration[])]);
+  if (tolerations?.length)
+    spec.tolerations = mergeTolerations([...(spec.tolerations ?? []), ...(tolerations as Toleration[])]);
 }
 
 function sameAmounts(a: ResourceList, b: ResourceList): boolean {
@@ -47,9 +48,10 @@ function sameAmounts(a: ResourceList, b: ResourceList): boolean {
 }
 
 /** Removes tolerations that another one covers. Of equal ones, the first remains. */
-function merged(all: readonly Toleration[]): Toleration[] {
+function mergeTolerations(all: readonly Toleration[]): Toleration[] {
   return all.filter(
-    (one, i) => !all.some((other, j) => i !== j && covers(other, one) && (j < i || !covers(one, other))),
+    (toleration, i) =>
+      !all.some((other, j) => i !== j && covers(other, toleration) && (j < i || !covers(toleration, other))),
   );
 }
 

@@ -19,8 +19,8 @@ function validate({ metadata, spec = {} }: DeviceClass): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { selectors, config, extendedResourceName: name } = spec;
   checkSelectors(errors, SPEC.child('selectors'), selectors);
-  checkList(errors, SPEC.child('config'), config, CLAIM_ITEMS_MAX, (one, at) => {
-    checkDeviceConfig(errors, at, one);
+  checkList(errors, SPEC.child('config'), config, CLAIM_ITEMS_MAX, (entry, at) => {
+    checkDeviceConfig(errors, at, entry);
   });
   if (name !== undefined && !isExtendedResource(name)) {
     errors.push(invalid(SPEC.child('extendedResourceName'), name, 'must be a valid extended resource name'));

@@ -54,7 +54,7 @@ const resources = (
 
 type Rules = Omit<FlowRule, 'subjects'>;
 
-const everything: Rules = {
+const allRules: Rules = {
   resourceRules: [resources(ALL, '*', ALL, true)],
   nonResourceRules: [{ verbs: ALL, nonResourceURLs: ALL }],
 };
@@ -65,7 +65,7 @@ function schema(
   matchingPrecedence: number,
   by: keyof typeof DISTINGUISHERS | undefined,
   subjects: readonly FlowSubject[],
-  rules: Rules = everything,
+  rules: Rules = allRules,
 ) {
   const distinguisher = by ? { distinguisherMethod: { type: DISTINGUISHERS[by] } } : {};
   return {

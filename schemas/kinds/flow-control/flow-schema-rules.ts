@@ -59,8 +59,8 @@ function urlProblem(url: string): string | undefined {
   if (url.includes(' ')) return 'must not contain white-space';
   if (url.includes('//')) return 'must not contain double slash';
   const star = url.indexOf('*');
-  const isGood = star < 0 || (star === url.length - 1 && url.endsWith('/*'));
-  return isGood ? undefined : 'wildcard can only do suffix matching';
+  const isValid = star < 0 || (star === url.length - 1 && url.endsWith('/*'));
+  return isValid ? undefined : 'wildcard can only do suffix matching';
 }
 
 function checkResourceRule(errors: FieldError[], rule: Partial<ResourceRule>, path: string): void {
@@ -95,7 +95,8 @@ export function checkFlowRule(errors: FieldError[], rule: Partial<PolicyRule>, p
   if (resourceRules.length === 0 && nonResourceRules.length === 0) {
     errors.push(required(path, 'at least one of resourceRules and nonResourceRules has to be non-empty'));
   }
-  for (const [i, one] of resourceRules.entries()) checkResourceRule(errors, one, `${path}.resourceRules[${i}]`);
+  for (const [i, resourceRule] of resourceRules.entries())
+    checkResourceRule(errors, resourceRule, `${path}.resourceRules[${i}]`);
   for (const [i, { verbs = [], nonResourceURLs = [] }] of nonResourceRules.entries()) {
     const at = `${path}.nonResourceRules[${i}]`;
     checkVerbs(errors, verbs, `${at}.verbs`);

@@ -15,7 +15,9 @@ const BOOLEANS: ReadonlyMap<string | undefined, boolean> = new Map([
 ]);
 
 const isMandatory = ({ kind, metadata }: KubeObject): boolean =>
-  (kind === 'FlowSchema' ? MANDATORY_SCHEMAS : MANDATORY_LEVELS).some((one) => one.metadata.name === metadata.name);
+  (kind === 'FlowSchema' ? MANDATORY_SCHEMAS : MANDATORY_LEVELS).some(
+    (candidate) => candidate.metadata.name === metadata.name,
+  );
 
 /**
  * Returns `existing` with the spec of `expected`, unless its auto-update annotation is `false`, or it has no such
@@ -26,14 +28,14 @@ export function reconcileFlowControlObject(existing: KubeObject, expected: Expec
   const { metadata } = existing;
   const autoUpdate = BOOLEANS.get(metadata.annotations?.[AUTO_UPDATE]);
   const isKept = isMandatory(existing) || (autoUpdate ?? metadata.generation === 1);
-  const spec = isKept ? wantedSpec(existing, expected) : existing['spec'];
+  const spec = isKept ? desiredSpec(existing, expected) : existing['spec'];
   if (autoUpdate === isKept && deepEqual(spec, existing['spec'])) return existing;
   const annotations = { ...metadata.annotations, [AUTO_UPDATE]: String(isKept) };
   return { ...existing, metadata: { ...metadata, annotations }, spec };
 }
 
 /** Preserves the user's `spec.exempt` on the exempt level. */
-function wantedSpec({ spec }: KubeObject, expected: Expected): unknown {
+function desiredSpec({ spec }: KubeObject, expected: Expected): unknown {
   const { spec: wanted, metadata } = expected;
   return metadata.name === 'exempt' && spec?.exempt ? { ...(wanted as object), exempt: spec.exempt } : wanted;
 }

@@ -9,8 +9,8 @@ const ACCESS_MODES: readonly string[] = Object.keys(SHORT).sort();
 
 export function checkAccessModes(errors: Errors, path: Path, modes: readonly string[]): void {
   for (const mode of modes) if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(path, mode, ACCESS_MODES));
-  const alone = modes.includes('ReadWriteOncePod');
-  if (alone && modes.some((mode) => mode !== 'ReadWriteOncePod' && ACCESS_MODES.includes(mode))) {
+  const isExclusive = modes.includes('ReadWriteOncePod');
+  if (isExclusive && modes.some((mode) => mode !== 'ReadWriteOncePod' && ACCESS_MODES.includes(mode))) {
     errors.push(forbidden(path, 'may not use ReadWriteOncePod with other access modes'));
   }
 }

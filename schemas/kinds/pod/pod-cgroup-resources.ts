@@ -38,6 +38,6 @@ export function podCgroupResourcesOf(pod: Pod): PodCgroupResources {
   const turns = limitsPerContainer(spec);
   const whole = amountsOf(spec.resources?.limits);
   const boundOf = (name: 'cpu' | 'memory') =>
-    whole[name] || turns.every((one) => one[name]) ? limits[name] : undefined;
+    whole[name] || turns.every((entry) => entry[name]) ? limits[name] : undefined;
   return { cpuMillis: podRequests(spec)['cpu'] ?? 0, cpuMillisMax: boundOf('cpu'), memoryBytesMax: boundOf('memory') };
 }

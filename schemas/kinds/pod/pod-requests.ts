@@ -23,8 +23,8 @@ function add(total: Sum, more: Amounts): void {
   for (const name in more) total[name] = (total[name] ?? 0) + (more[name] ?? 0);
 }
 
-function maximize(total: Sum, least: Amounts): void {
-  for (const name in least) total[name] = Math.max(total[name] ?? 0, least[name] ?? 0);
+function maximize(total: Sum, min: Amounts): void {
+  for (const name in min) total[name] = Math.max(total[name] ?? 0, min[name] ?? 0);
 }
 
 /**

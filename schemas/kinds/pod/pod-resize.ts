@@ -17,7 +17,7 @@ import { validatePod } from './pod-validation.js';
  * Returns the previous containers with the new resources. If containers were added, removed or renamed, returns the new
  * list for validation to reject.
  */
-function resized(
+function withNewResources(
   next: readonly Input<IContainer>[] | undefined,
   previous: readonly Input<IContainer>[] | undefined,
 ): readonly Input<IContainer>[] | undefined {
@@ -47,14 +47,14 @@ function checkRemoved(
 }
 
 /** Returns the resources other than cpu and memory. */
-function others(list: Record<string, unknown> | undefined): object {
+function otherResources(list: Record<string, unknown> | undefined): object {
   const { cpu: _cpu, memory: _memory, ...rest } = list ?? {};
   return rest;
 }
 
 const areOthersAlike = (after: Input<IResourceRequirements> = {}, before: Input<IResourceRequirements> = {}): boolean =>
-  deepEqual(others(after.limits), others(before.limits)) &&
-  deepEqual(others(after.requests), others(before.requests)) &&
+  deepEqual(otherResources(after.limits), otherResources(before.limits)) &&
+  deepEqual(otherResources(after.requests), otherResources(before.requests)) &&
   deepEqual(after.claims, before.claims);
 
 function changesOnlyCpuAndMemory(next: Input<IContainer>, previous: Input<IContainer>): boolean {
@@ -88,7 +88,7 @@ function checkInitContainer(errors: Errors, path: Path, next: Input<IContainer>,
   checkRemoved(errors, path.child('resources'), '', next.resources, previous.resources);
   if (!changesOnlyCpuAndMemory(next, previous))
     errors.push(forbidden(path, 'only cpu and memory resources for init or sidecar containers are mutable'));
-  const restarts = next.resizePolicy?.some((one) => one.restartPolicy === 'RestartContainer');
+  const restarts = next.resizePolicy?.some((policy) => policy.restartPolicy === 'RestartContainer');
   if (restarts && previous.restartPolicy !== 'Always' && !deepEqual(next, previous)) {
     const reason = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
     errors.push(forbidden(path, reason));
@@ -130,8 +130,8 @@ function checkAll(errors: Errors, next: Input<IPodSpec>, previous: Input<IPodSpe
 
 export const resizeRules: TargetRules<PodInput> = {
   prepare(next, previous) {
-    const containers = resized(next.spec.containers, previous.spec.containers);
-    const initContainers = resized(next.spec.initContainers, previous.spec.initContainers);
+    const containers = withNewResources(next.spec.containers, previous.spec.containers);
+    const initContainers = withNewResources(next.spec.initContainers, previous.spec.initContainers);
     const { resources: _, ...spec } = previous.spec;
     const { resources } = next.spec;
     next.spec = {

@@ -94,7 +94,10 @@ function checkTransitions(
 /** Returns the names of the containers whose own restart policy allows a restart. */
 function restartable(containers: readonly Input<IContainer>[] = []): (string | undefined)[] {
   return containers
-    .filter((one) => (one.restartPolicy && one.restartPolicy !== 'Never') || one.restartPolicyRules?.length)
+    .filter(
+      (container) =>
+        (container.restartPolicy && container.restartPolicy !== 'Never') || container.restartPolicyRules?.length,
+    )
     .map(({ name }) => name);
 }
 
@@ -123,8 +126,8 @@ function checkUsers(errors: Errors, field: string, statuses: readonly Input<ICon
 }
 
 const canRestartAll = ({ initContainers = [], containers = [] }: Input<IPodSpec>): boolean =>
-  [...initContainers, ...containers].some((one) =>
-    one.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'),
+  [...initContainers, ...containers].some((container) =>
+    container.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'),
   );
 
 function checkStatusLists(

@@ -95,7 +95,7 @@ const withImagesOf = (
   });
 
 /** Returns `next` with its mutable fields reset to their previous values. */
-function masked(next: Input<IPodSpec>, previous: Input<IPodSpec>): Input<IPodSpec> {
+function maskMutable(next: Input<IPodSpec>, previous: Input<IPodSpec>): Input<IPodSpec> {
   const spec = {
     ...next,
     containers: withImagesOf(next.containers, previous.containers),
@@ -132,9 +132,9 @@ function checkTermsExtended(
     const now = after[i]!;
     const wasEmpty = !term.matchExpressions?.length && !term.matchFields?.length;
     const isEmpty = !now.matchExpressions?.length && !now.matchFields?.length;
-    const isGood =
+    const isValid =
       isExtended(now.matchExpressions, term.matchExpressions) && isExtended(now.matchFields, term.matchFields);
-    if (!isGood || (wasEmpty && !isEmpty)) {
+    if (!isValid || (wasEmpty && !isEmpty)) {
       errors.push(invalid(at.index(i), now, 'only additions are allowed (no mutations or deletions)'));
     }
   });
@@ -171,7 +171,7 @@ export function validatePodUpdate(next: PodInput, previous: PodInput): FieldErro
   if (!checkDeadline(errors, after.activeDeadlineSeconds, before.activeDeadlineSeconds)) return errors;
   checkTolerationsKept(errors, after.tolerations, before.tolerations);
   checkGatesOnlyRemoved(errors, after.schedulingGates, before.schedulingGates);
-  const spec = masked(after, before);
+  const spec = maskMutable(after, before);
   if (before.schedulingGates?.length) maskGated(errors, spec, before);
   if (!deepEqual(spec, before)) {
     const differences = differencesOf('core.PodSpec', before, spec);

@@ -132,7 +132,7 @@ export function checkVolumes(
   isPod: boolean,
 ): ReadonlyMap<string, Input<IVolume>> {
   if (!volumes?.length) return NO_VOLUMES;
-  const good = new Map<string, Input<IVolume>>();
+  const valid = new Map<string, Input<IVolume>>();
   for (let i = 0; i < volumes.length; i++) {
     const volume = volumes[i]!;
     const before = errors.length;
@@ -140,10 +140,10 @@ export function checkVolumes(
     checkSources(errors, at, volume, podName, isPod);
     if (!volume.name) errors.push(required(at.child('name')));
     else checkLabel(errors, at, 'name', volume.name);
-    if (good.has(volume.name ?? '')) errors.push(duplicate(at.child('name'), volume.name));
-    if (errors.length === before) good.set(volume.name ?? '', volume);
+    if (valid.has(volume.name ?? '')) errors.push(duplicate(at.child('name'), volume.name));
+    if (errors.length === before) valid.set(volume.name ?? '', volume);
     const claim = volume.persistentVolumeClaim?.claimName;
     if (claim && podName) checkClaimReference(errors, at, volumes, claim, podName);
   }
-  return good;
+  return valid;
 }

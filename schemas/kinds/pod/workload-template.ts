@@ -43,13 +43,13 @@ type ReplicaCount = 'replicas' | 'readyReplicas' | 'availableReplicas';
 const isEmpty = ({ matchLabels = {}, matchExpressions = [] }: SelectorInput): boolean =>
   Object.keys(matchLabels).length + matchExpressions.length === 0;
 
-const sorted = (labels: object) => Object.fromEntries(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
+const sortLabels = (labels: object) => Object.fromEntries(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
 
 /** Returns the selector as error messages print it: with sorted labels, and with each expression's required fields. */
 export function printableSelector({ matchLabels, matchExpressions }: SelectorInput): object {
-  const expressions = matchExpressions?.map((one: object) => ({ key: '', operator: '', ...one }));
+  const expressions = matchExpressions?.map((expression: object) => ({ key: '', operator: '', ...expression }));
   return {
-    ...(matchLabels && { matchLabels: sorted(matchLabels) }),
+    ...(matchLabels && { matchLabels: sortLabels(matchLabels) }),
     ...(expressions && { matchExpressions: expressions }),
   };
 }
@@ -65,7 +65,7 @@ export function checkSelected(errors: Errors, spec: WorkloadSpec): void {
   const { labels } = spec.template?.metadata ?? {};
   if (matchesSelector(spec.selector, labels)) return;
   const at = TEMPLATE.child('metadata').child('labels');
-  errors.push(invalid(at, labels ? sorted(labels) : null, '`selector` does not match template `labels`'));
+  errors.push(invalid(at, labels ? sortLabels(labels) : null, '`selector` does not match template `labels`'));
 }
 
 export interface SelectorMessages {

@@ -25,14 +25,16 @@ export function chargesOf({ metadata }: KubeObject): Map<string, Pending> {
   const text = metadata.annotations?.[ANNOTATION];
   if (text === undefined) return new Map();
   try {
-    return new Map(Object.entries(JSON.parse(text) as Record<string, Pending>).filter(([, one]) => isPending(one)));
+    return new Map(
+      Object.entries(JSON.parse(text) as Record<string, Pending>).filter(([, charge]) => isPending(charge)),
+    );
   } catch {
     return new Map();
   }
 }
 
-const isPending = (one: Partial<Pending> | null): boolean =>
-  typeof one?.atMs === 'number' && Object.values(one.amounts ?? {}).every((amount) => isQuantity(amount));
+const isPending = (charge: Partial<Pending> | null): boolean =>
+  typeof charge?.atMs === 'number' && Object.values(charge.amounts ?? {}).every((amount) => isQuantity(amount));
 
 const usedOf = ({ status }: ResourceQuota): Amounts => (status?.['used'] ?? {}) as Amounts;
 

@@ -20,12 +20,12 @@ const countOf = ({ allocationMode, count = 1 }: DeviceRequest): number =>
 function devicesOf({ spec }: ResourceClaim): Map<string, number> {
   const total = new Map<string, number>();
   for (const { exactly, firstAvailable = [] } of spec?.devices?.requests ?? []) {
-    const most = new Map<string, number>();
+    const max = new Map<string, number>();
     for (const request of exactly ? [exactly] : firstAvailable) {
       const name = request.deviceClassName + DEVICES;
-      most.set(name, Math.max(most.get(name) ?? 0, countOf(request)));
+      max.set(name, Math.max(max.get(name) ?? 0, countOf(request)));
     }
-    for (const [name, count] of most) total.set(name, (total.get(name) ?? 0) + count);
+    for (const [name, count] of max) total.set(name, (total.get(name) ?? 0) + count);
   }
   return total;
 }

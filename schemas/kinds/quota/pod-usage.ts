@@ -20,9 +20,9 @@ function sumOf(lists: readonly (Amounts | undefined)[]): Sum {
   return total;
 }
 
-function maximize(total: Sum, least: Amounts): void {
-  for (const name in least)
-    if (compareQuantities(total[name] ?? 0, least[name]!) < 0 || total[name] === undefined) total[name] = least[name]!;
+function maximize(total: Sum, min: Amounts): void {
+  for (const name in min)
+    if (compareQuantities(total[name] ?? 0, min[name]!) < 0 || total[name] === undefined) total[name] = min[name]!;
 }
 
 const listOf = (holder: { resources?: object } | undefined, which: Which): Amounts | undefined =>
@@ -41,10 +41,10 @@ function heldOf({ status }: Pod, which: Which): (container: Container) => Amount
     const requested = listOf(container, which);
     const given = statuses.get(container.name);
     if (!given) return requested;
-    const most: Sum = pending?.reason === 'Infeasible' ? {} : { ...requested };
-    maximize(most, listOf(given, which) ?? {});
-    if (which === 'requests') maximize(most, (given.allocatedResources ?? {}) as Amounts);
-    return most;
+    const max: Sum = pending?.reason === 'Infeasible' ? {} : { ...requested };
+    maximize(max, listOf(given, which) ?? {});
+    if (which === 'requests') maximize(max, (given.allocatedResources ?? {}) as Amounts);
+    return max;
   };
 }
 

@@ -48,10 +48,10 @@ export const amountsOf = ({ stored, live, endMs }: Usage): Amounts => (endMs > 0
 /** Returns an object's quota usage in excess of its usage `before`. Only positive amounts are included. */
 export function additionalUsage(quota: ResourceQuota, type: string, now: Usage, before: Usage | undefined): Amounts {
   if (!matchesQuotaScopes(quota, now)) return {};
-  const has = amountsOf(now);
-  const had = before && matchesQuotaScopes(quota, before) ? amountsOf(before) : {};
+  const current = amountsOf(now);
+  const previous = before && matchesQuotaScopes(quota, before) ? amountsOf(before) : {};
   const names = Object.keys(enforcedLimitsOf(quota) ?? {}).filter((name) => typeOfResource(name) === type);
-  const more = names.map((name) => [name, excessOf(has[name] ?? '0', had[name] ?? '0')] as const);
+  const more = names.map((name) => [name, excessOf(current[name] ?? '0', previous[name] ?? '0')] as const);
   return Object.fromEntries(more.filter(([, amount]) => amount !== '0'));
 }
 
@@ -70,7 +70,9 @@ export function usedOf(quota: ResourceQuota, usages: ReadonlyMap<string, readonl
   const before = (quota.status?.['used'] ?? {}) as Amounts;
   const used: Record<string, string> = {};
   let nextMs = Number.POSITIVE_INFINITY;
-  const inScope = new Map([...usages].map(([type, all]) => [type, all.filter((one) => isInScopes(one, requirements))]));
+  const inScope = new Map(
+    [...usages].map(([type, all]) => [type, all.filter((item) => isInScopes(item, requirements))]),
+  );
   for (const name of Object.keys(hardOf(quota))) {
     const counted = inScope.get(typeOfResource(name) ?? '');
     if (counted) used[name] = sumQuantities(amountsNow(counted, name, nowMs));

@@ -20,7 +20,7 @@ interface UsageChange {
 
 /** Whether the objects of a type may require a covering quota. Scopes apply only to pods. */
 export const mayNeedQuota = (limited: readonly LimitedResource[], type: string): boolean =>
-  limited.some((one) => one.type === type || (type === 'pods' && one.matchScopes.length > 0));
+  limited.some((entry) => entry.type === type || (type === 'pods' && entry.matchScopes.length > 0));
 
 /**
  * Returns Kubernetes' message if a limited resource has no covering quota, otherwise undefined. `quotas` are those of
@@ -31,12 +31,12 @@ export function findUncoveredUsage(
   quotas: readonly ResourceQuota[],
   { type, now, before }: UsageChange,
 ): string | undefined {
-  const had = before ? amountsOf(before) : {};
-  const taken = Object.entries(amountsOf(now)).flatMap(([name, has]) =>
-    excessOf(has, had[name] ?? '0') === '0' ? [] : [name],
+  const previous = before ? amountsOf(before) : {};
+  const taken = Object.entries(amountsOf(now)).flatMap(([name, amount]) =>
+    excessOf(amount, previous[name] ?? '0') === '0' ? [] : [name],
   );
   if (taken.length === 0) return undefined;
-  const parts = limited.flatMap((one) => (one.type === type ? one.matchContains : []));
+  const parts = limited.flatMap((entry) => (entry.type === type ? entry.matchContains : []));
   const covered = quotas
     .filter((quota) => matchesQuotaScopes(quota, now))
     .flatMap((quota) => Object.keys(enforcedLimitsOf(quota) ?? {}));

@@ -26,7 +26,7 @@ function isClassChosen(next: ClaimInput, previous: ClaimInput): boolean {
 }
 
 /** Returns the new spec with its mutable fields reset to their previous values. */
-function masked(next: ClaimInput, previous: ClaimInput): Input<IPersistentVolumeClaimSpec> {
+function maskMutable(next: ClaimInput, previous: ClaimInput): Input<IPersistentVolumeClaimSpec> {
   const spec = { ...next.spec };
   const { spec: old, status } = previous;
   if (!old.volumeName) spec.volumeName = old.volumeName;
@@ -70,7 +70,7 @@ export function validateClaimChange(next: ClaimInput, previous: ClaimInput): Fie
   if (annotated !== before && !isMoved) {
     errors.push(invalid(METADATA.child('annotations').child(STORAGE_CLASS_ANNOTATION), annotated ?? '', IMMUTABLE));
   }
-  const spec = masked(next, previous);
+  const spec = maskMutable(next, previous);
   if (!deepEqual(spec, previous.spec)) {
     const differences = differencesOf('core.PersistentVolumeClaimSpec', previous.spec, spec);
     const reason =

@@ -20,5 +20,5 @@ export function volumeSecrets(volume: KubeObject): string[] {
     csi?.nodeStageSecretRef,
     csi?.nodeExpandSecretRef,
   ];
-  return references.flatMap((one) => (one?.name ? `${one.namespace || home}/${one.name}` : []));
+  return references.flatMap((reference) => (reference?.name ? `${reference.namespace || home}/${reference.name}` : []));
 }

@@ -44,8 +44,8 @@ const meanings: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 
 function responsesOf({ answer, produces, statuses = [] }: Operation, dialect: Dialect): Json {
   const schema = answer ? refTo(answer, dialect) : { type: 'string' };
   const content = dialect === 2 ? { schema } : { content: contentOf(produces, schema) };
-  const good = [200, ...statuses].map((status) => [status, { description: meanings[status], ...content }]);
-  return { ...Object.fromEntries(good), 401: { description: 'Unauthorized' } };
+  const responses = [200, ...statuses].map((status) => [status, { description: meanings[status], ...content }]);
+  return { ...Object.fromEntries(responses), 401: { description: 'Unauthorized' } };
 }
 
 const contentOf = (types: readonly string[], schema: Json): Json =>

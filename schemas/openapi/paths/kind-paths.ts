@@ -42,8 +42,8 @@ export function pathsOf(kind: ServedKind, table: Table): PathItem[] {
   const root = rootOf(kind);
   const scope = kind.namespaced ? '/namespaces/{namespace}' : '';
   const collection = `${root}${scope}/${kind.plural}`;
-  const able = (verb: string) => kind.verbs.includes(verb);
-  const isListedWhole = kind.namespaced && able('list');
+  const supports = (verb: string) => kind.verbs.includes(verb);
+  const isListedWhole = kind.namespaced && supports('list');
   const paths: PathItem[] = [
     { path: collection, operations: collectionOperations(kind) },
     { path: `${root}/${kind.plural}`, operations: isListedWhole ? [listOperation(kind, 'ForAllNamespaces')] : [] },
@@ -54,7 +54,7 @@ export function pathsOf(kind: ServedKind, table: Table): PathItem[] {
         operations,
       })),
     ),
-    ...(able('watch') && !kind.custom ? watchPaths(kind, scope) : []),
+    ...(supports('watch') && !kind.custom ? watchPaths(kind, scope) : []),
   ];
   return paths.filter(({ operations }) => operations.length > 0);
 }
@@ -82,10 +82,10 @@ function listOperation(kind: ServedKind, suffix = ''): Operation {
 }
 
 function collectionOperations(kind: ServedKind): Operation[] {
-  const able = (verb: string) => kind.verbs.includes(verb);
-  const operations: Operation[] = able('list') ? [listOperation(kind)] : [];
+  const supports = (verb: string) => kind.verbs.includes(verb);
+  const operations: Operation[] = supports('list') ? [listOperation(kind)] : [];
   const common = { ...commonOf(kind), produces: objectTypes };
-  if (able('create'))
+  if (supports('create'))
     operations.push({
       ...common,
       method: 'post',
@@ -97,7 +97,7 @@ function collectionOperations(kind: ServedKind): Operation[] {
       answer: kind.schema,
       statuses: [201, 202],
     });
-  if (able('deletecollection'))
+  if (supports('deletecollection'))
     operations.push({
       ...common,
       method: 'delete',
@@ -140,7 +140,7 @@ function watchPaths(kind: ServedKind, scope: string): PathItem[] {
   const lists = `watch individual changes to a list of ${kind.kind}. deprecated: use the 'watch' parameter of a list`;
   const list = watchOperation(kind, 'watchlist', `${scoped(kind)}List`, lists);
   const ofAll = watchOperation(kind, 'watchlist', `${kind.kind}ListForAllNamespaces`, lists);
-  const one = watchOperation(
+  const watchOne = watchOperation(
     kind,
     'watch',
     scoped(kind),
@@ -148,7 +148,7 @@ function watchPaths(kind: ServedKind, scope: string): PathItem[] {
   );
   return [
     { path: `${root}${scope}/${kind.plural}`, operations: [list] },
-    { path: `${root}${scope}/${kind.plural}/{name}`, operations: [one] },
+    { path: `${root}${scope}/${kind.plural}/{name}`, operations: [watchOne] },
     ...(kind.namespaced ? [{ path: `${root}/${kind.plural}`, operations: [ofAll] }] : []),
   ];
 }

@@ -55,7 +55,7 @@ const textFields = ['name', 'zones', 'labels', 'taints'];
 
 /** Throws a one-line ShapesError for the first problem. */
 export function parseNodeShapes(text: Uint8Array | string): NodeShapes {
-  const file = mapping(parseYaml(text), 'the file', ['seed', 'shapes']);
+  const file = readMapping(parseYaml(text), 'the file', ['seed', 'shapes']);
   const given = list(file['shapes'], 'shapes');
   if (given.length === 0) throw new ShapesError('shapes must have at least one item');
   if (given.length > limits.shapesMax) throw new ShapesError(`shapes must have at most ${limits.shapesMax} items`);
@@ -66,7 +66,7 @@ export function parseNodeShapes(text: Uint8Array | string): NodeShapes {
 }
 
 function shapeOf(value: unknown, at: string): NodeShape {
-  const shape = mapping(value, at, shapeFields);
+  const shape = readMapping(value, at, shapeFields);
   if (shape['count'] !== undefined && shape['weight'] !== undefined)
     throw new ShapesError(`${at} must not have both count and weight`);
   return {
@@ -89,7 +89,7 @@ function capacityOf(shape: Readonly<Record<string, unknown>>, at: string): Recor
     if (value !== undefined) capacity[resource] = quantity(value, path);
   };
   for (const resource of ['cpu', 'memory', 'pods']) set(resource, shape[resource], `${at}.${resource}`);
-  const more = mapping(shape['resources'] ?? {}, `${at}.resources`);
+  const more = readMapping(shape['resources'] ?? {}, `${at}.resources`);
   for (const resource in more) {
     const path = `${at}.resources[${resource}]`;
     if (Object.hasOwn(capacity, resource)) throw new ShapesError(`${path} is specified twice`);
@@ -109,7 +109,7 @@ function quantity(value: unknown, path: string): string {
 
 function labelsOf(value: unknown, path: string): Record<string, string> {
   const labels: Record<string, string> = {};
-  for (const [key, text] of Object.entries(mapping(value ?? {}, path))) {
+  for (const [key, text] of Object.entries(readMapping(value ?? {}, path))) {
     mustBe(`${path}: ${key}`, qualifiedName(key));
     labels[key] = text === '' ? '' : labelText(text, `${path}[${key}]`);
   }
@@ -127,7 +127,7 @@ function labelText(value: unknown, path: string): string {
 
 function taintsOf(value: unknown, path: string): NodeShape['taints'] {
   const taints = list(value, path).map((taint, i) => {
-    const fields = mapping(taint, `${path}[${i}]`, ['key', 'value', 'effect']);
+    const fields = readMapping(taint, `${path}[${i}]`, ['key', 'value', 'effect']);
     const text = (field: string) => String((fields[field] as string | number | boolean | undefined) ?? '');
     return {
       key: text('key'),
@@ -160,20 +160,20 @@ function oneDelay(text: string, path: string): number {
   return ms;
 }
 
-function number(value: unknown, path: string, most: number): number {
+function number(value: unknown, path: string, max: number): number {
   if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
     throw new ShapesError(`${path} must be a number without quotes: ${value}`);
-  if (typeof value !== 'number' || !(value >= 0 && value <= most))
-    throw new ShapesError(`${path} must be a number from 0 to ${most}`);
+  if (typeof value !== 'number' || !(value >= 0 && value <= max))
+    throw new ShapesError(`${path} must be a number from 0 to ${max}`);
   return value;
 }
 
-function integer(value: unknown, path: string, most: number): number {
+function integer(value: unknown, path: string, max: number): number {
   if (!Number.isInteger(value)) throw new ShapesError(`${path} must be an integer`);
-  return number(value, path, most);
+  return number(value, path, max);
 }
 
-function mapping(value: unknown, path: string, fields?: readonly string[]): Readonly<Record<string, unknown>> {
+function readMapping(value: unknown, path: string, fields?: readonly string[]): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new ShapesError(`${path} must be a mapping${fields ? ` with the fields ${fields.join(', ')}` : ''}`);
   const unknown = Object.keys(value).find((field) => fields && !fields.includes(field));
@@ -182,10 +182,10 @@ function mapping(value: unknown, path: string, fields?: readonly string[]): Read
   return value as Record<string, unknown>;
 }
 
-function list(value: unknown, path: string, most: number = Number.POSITIVE_INFINITY): readonly unknown[] {
+function list(value: unknown, path: string, max: number = Number.POSITIVE_INFINITY): readonly unknown[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value)) throw new ShapesError(`${path} must be a list`);
-  if (value.length > most) throw new ShapesError(`${path} must have at most ${most} items`);
+  if (value.length > max) throw new ShapesError(`${path} must have at most ${max} items`);
   return value;
 }
 

@@ -26,7 +26,7 @@ export function assignShapes({ seed, shapes }: NodeShapes, nodes: number | undef
   const given = shapes.map(() => 0);
   return Array.from({ length: total }, (_, index) => {
     const chosen = mostBehind(counts, given, (index + 1) / total);
-    return simulated(shapes[chosen]!, given[chosen]!++, new SeededRandom(seed * NODES_MAX + index));
+    return simulatedShape(shapes[chosen]!, given[chosen]!++, new SeededRandom(seed * NODES_MAX + index));
   });
 }
 
@@ -60,7 +60,7 @@ function countsOf(shapes: readonly NodeShape[], nodes: number | undefined): numb
   return counts;
 }
 
-function simulated(shape: NodeShape, number: number, random: SeededRandom): SimulatedShape {
+function simulatedShape(shape: NodeShape, number: number, random: SeededRandom): SimulatedShape {
   const { name, capacity, zones, labels, taints, startDelayMs, stopDelayMs, failureRate } = shape;
   const zone = zones[number % zones.length];
   return {

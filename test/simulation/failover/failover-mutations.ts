@@ -38,8 +38,8 @@ export const failoverMutations: readonly Mutation[] = [
   {
     name: 'whoever answers is elected, however far it has followed',
     module: 'fleet/failover/choose-primary.js',
-    find: 'one.offset > best.offset ? one : best',
-    replace: 'one.offset < best.offset ? one : best',
+    find: 'candidate.offset > best.offset ? candidate : best',
+    replace: 'candidate.offset < best.offset ? candidate : best',
   },
   {
     name: 'more data wins before newer data',

@@ -23,7 +23,7 @@ export const fullMutations: readonly Mutation[] = [
   {
     name: 'an agent obeys a new generation before it has told what it runs',
     module: 'node-agent/node/pod-sync.js',
-    find: 'if (!raised || this.parts.pods.size === 0)',
+    find: 'if (!bumped || this.parts.pods.size === 0)',
     replace: 'if (true)',
   },
   {

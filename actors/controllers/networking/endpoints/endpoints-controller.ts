@@ -77,11 +77,11 @@ export class EndpointsController implements Controller {
     const labels = labelsOf(service);
     const over = subsets === all ? undefined : 'truncated';
     const { metadata } = existing ?? {};
-    const isRight =
+    const isUpToDate =
       deepEqual(existing?.subsets ?? [], subsets) &&
       deepEqual(metadata?.labels, labels) &&
       metadata?.annotations?.[OVER_CAPACITY] === over;
-    if (existing && isRight) return;
+    if (existing && isUpToDate) return;
     const trigger = triggerTime(service, pods, existing && publishedInEndpoints(existing.subsets));
     const { [OVER_CAPACITY]: _, ...others } = withTriggerTime(trigger)(metadata?.annotations);
     const annotations = { ...others, ...(over && { [OVER_CAPACITY]: over }) };

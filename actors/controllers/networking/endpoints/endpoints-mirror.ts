@@ -20,7 +20,7 @@ interface Placed {
   readonly endpoint: Endpoint;
 }
 
-function placed({ ip: text, hostname, nodeName, targetRef }: Address, ready: boolean): Placed | undefined {
+function parseAddress({ ip: text, hostname, nodeName, targetRef }: Address, ready: boolean): Placed | undefined {
   const ip = parseIp(text);
   if (!ip) return undefined;
   const more = { ...(hostname && { hostname }), ...(targetRef && { targetRef }), ...(nodeName && { nodeName }) };
@@ -36,10 +36,10 @@ const slicePortOf = ({ name = '', protocol = 'TCP', port, appProtocol }: Port) =
 
 function mirrorOf({ addresses = [], notReadyAddresses = [], ports = [] }: Subset): MirrorResult {
   const all = [
-    ...addresses.map((address) => placed(address, true)),
-    ...notReadyAddresses.map((address) => placed(address, false)),
+    ...addresses.map((address) => parseAddress(address, true)),
+    ...notReadyAddresses.map((address) => parseAddress(address, false)),
   ];
-  const valid = all.filter((one) => one !== undefined);
+  const valid = all.filter((endpoint) => endpoint !== undefined);
   const byFamily = Map.groupBy(valid.slice(0, MIRRORED_MAX), ({ family }) => family);
   const groups = [...byFamily].map(([addressType, some]) => ({
     addressType,

@@ -82,11 +82,11 @@ export class MirroringController implements Controller {
     this.#recordEvents(endpoints, mirror);
     const { labels, annotations } = textsOf(endpoints);
     const { uid } = endpoints.metadata;
-    const isRight = ({ metadata }: EndpointSlice) =>
+    const isUpToDate = ({ metadata }: EndpointSlice) =>
       deepEqual(metadata.labels, labels) &&
       deepEqual(metadata.annotations ?? {}, annotations) &&
       metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
-    const changes = nextSlices(existing, mirror.groups, isRight, MIRRORED_MAX);
+    const changes = nextSlices(existing, mirror.groups, isUpToDate, MIRRORED_MAX);
     await writeSlices(client, endpoints, changes, { labels, annotations: () => annotations });
   }
 
@@ -96,7 +96,7 @@ export class MirroringController implements Controller {
     if (invalid > 0)
       recordEvent('InvalidIPAddress', `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`);
     if (tooMany === 0) return;
-    const most = `A max of ${MIRRORED_MAX} addresses can be mirrored to EndpointSlices per Endpoints subset.`;
-    recordEvent('TooManyAddressesToMirror', `${most} ${tooMany + invalid} addresses were skipped`);
+    const limitMessage = `A max of ${MIRRORED_MAX} addresses can be mirrored to EndpointSlices per Endpoints subset.`;
+    recordEvent('TooManyAddressesToMirror', `${limitMessage} ${tooMany + invalid} addresses were skipped`);
   }
 }

@@ -40,11 +40,11 @@ function reuse(written: readonly SliceContent[], spare: EndpointSlice[]): SliceC
   });
 }
 
-/** `isRight` checks whether a slice has the desired metadata. `max` is the limit of endpoints per slice. */
+/** `isUpToDate` checks whether a slice has the desired metadata. `max` is the limit of endpoints per slice. */
 export function nextSlices(
   existing: readonly EndpointSlice[],
   groups: readonly SliceGroup[],
-  isRight: (slice: EndpointSlice) => boolean,
+  isUpToDate: (slice: EndpointSlice) => boolean,
   max: number,
 ): SliceChanges {
   const byKey = Map.groupBy(existing, keyOf);
@@ -56,7 +56,7 @@ export function nextSlices(
     for (const { slice, endpoints, isChanged } of filledOf(group, slices, max)) {
       if (endpoints.length === 0 && group.endpoints.length > 0) continue;
       if (slice) stay.add(slice);
-      if (isChanged || !slice || !isRight(slice)) written.push({ slice, addressType, ports, endpoints });
+      if (isChanged || !slice || !isUpToDate(slice)) written.push({ slice, addressType, ports, endpoints });
     }
   }
   const spare = existing.filter((slice) => !stay.has(slice));

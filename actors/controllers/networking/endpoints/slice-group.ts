@@ -29,7 +29,7 @@ function keep(slice: EndpointSlice, wanted: Map<string, Endpoint>): FilledSlice 
 const byFullest = (a: FilledSlice, b: FilledSlice) => b.endpoints.length - a.endpoints.length;
 
 /** Returns the fullest unchanged slice that has room for `count` more endpoints. */
-const roomiest = (filled: readonly FilledSlice[], count: number, max: number): FilledSlice | undefined =>
+const fullestWithRoom = (filled: readonly FilledSlice[], count: number, max: number): FilledSlice | undefined =>
   filled.filter(({ isChanged, endpoints }) => !isChanged && endpoints.length + count <= max).sort(byFullest)[0];
 
 /** Fills slices that are being written anyway, then one that has room for all remaining endpoints, then new ones. */
@@ -37,7 +37,7 @@ function placeEndpoints(filled: FilledSlice[], left: Endpoint[], max: number): v
   const written = filled.filter(({ isChanged, endpoints }) => isChanged && endpoints.length > 0);
   for (const { endpoints } of written.sort(byFullest)) endpoints.push(...left.splice(0, max - endpoints.length));
   while (left.length > 0) {
-    const roomy = roomiest(filled, left.length, max);
+    const roomy = fullestWithRoom(filled, left.length, max);
     const { slice, endpoints } = roomy ?? { slice: undefined, endpoints: [] };
     const added = { slice, endpoints: [...endpoints, ...left.splice(0, max)], isChanged: true };
     if (roomy) filled[filled.indexOf(roomy)] = added;

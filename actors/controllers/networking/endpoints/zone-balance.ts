@@ -52,12 +52,16 @@ function roomOf(count: number, shares: ZoneShares | undefined): ReadonlyMap<stri
   if (!shares) return 'Insufficient Node information: allocatable CPU or zone not specified on one or more nodes';
   const sizes = `(${count} endpoints, ${shares.size} zones)`;
   if (shares.size > count) return `Insufficient number of endpoints ${sizes}`;
-  const least = [...shares].map(([zone, share]) => ({ zone, share, min: Math.ceil((share * count) / (1 + OVERLOAD)) }));
-  const spare = count - least.reduce((sum, { min }) => sum + min, 0);
+  const minimums = [...shares].map(([zone, share]) => ({
+    zone,
+    share,
+    min: Math.ceil((share * count) / (1 + OVERLOAD)),
+  }));
+  const spare = count - minimums.reduce((sum, { min }) => sum + min, 0);
   if (spare < 0)
     return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${sizes}`;
   return new Map(
-    least.map(({ zone, share, min }) => [zone, { min, max: min + spare, fair: Math.max(share * count, min) }]),
+    minimums.map(({ zone, share, min }) => [zone, { min, max: min + spare, fair: Math.max(share * count, min) }]),
   );
 }
 

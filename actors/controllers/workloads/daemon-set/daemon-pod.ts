@@ -29,7 +29,7 @@ export function daemonTemplate({ spec: { template } }: Pick<DaemonSet, 'spec'>):
   const { spec = { containers: [] } } = template;
   const added = spec.hostNetwork ? onHostNetwork : always;
   const isAdded = ({ key, operator, effect }: Toleration) =>
-    operator === 'Exists' && added.some((one) => one.key === key && one.effect === effect);
+    operator === 'Exists' && added.some((toleration) => toleration.key === key && toleration.effect === effect);
   const own = (spec.tolerations ?? []).filter((toleration) => !isAdded(toleration));
   return { ...template, spec: { ...spec, tolerations: [...own, ...added] } };
 }

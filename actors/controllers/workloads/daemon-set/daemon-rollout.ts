@@ -41,7 +41,7 @@ export function nextReplacements(
     })
     .filter((pair) => !isLeftOut(pair))
     .sort((a, b) => (a.place.node.name < b.place.node.name ? -1 : 1));
-  return surge === 0 ? replaced(pairs, unavailable, isUp) : surged(pairs, surge, isUp);
+  return surge === 0 ? rollWithoutSurge(pairs, unavailable, isUp) : rollWithSurge(pairs, surge, isUp);
 }
 
 /**
@@ -57,7 +57,7 @@ type IsUp = (pod: PodItem | undefined) => boolean;
  * Without surge: deletes all unavailable old pods, and available ones as far as the limit allows. The nodes then lack a
  * pod and get a new one.
  */
-function replaced(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
+function rollWithoutSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
   const olds = pairs.flatMap(({ newOne, oldOne }) => (oldOne && !newOne ? [oldOne] : []));
   const down = pairs.filter(({ newOne, oldOne }) => (oldOne === undefined ? !isUp(newOne) : newOne !== undefined));
   const room = Math.max(0, limit - down.length - olds.filter((pod) => !isUp(pod)).length);
@@ -65,9 +65,12 @@ function replaced(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges
 }
 
 /** With surge: creates new pods beside the old ones, and deletes an old pod once its replacement is available. */
-function surged(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
-  const alone = pairs.filter(({ newOne, oldOne }) => oldOne && !newOne);
-  const [staying, leaving] = [alone.filter(({ place }) => place.starts), alone.filter(({ place }) => !place.starts)];
+function rollWithSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
+  const unpaired = pairs.filter(({ newOne, oldOne }) => oldOne && !newOne);
+  const [staying, leaving] = [
+    unpaired.filter(({ place }) => place.starts),
+    unpaired.filter(({ place }) => !place.starts),
+  ];
   const both = pairs.filter(({ newOne, oldOne }) => newOne && oldOne);
   const inProgress = both.filter(({ newOne }) => !isUp(newOne)).length;
   const [useful, useless] = [

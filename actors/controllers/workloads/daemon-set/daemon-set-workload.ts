@@ -81,8 +81,8 @@ function* movedBy(owners: View<DaemonSet>, { before, after }: ViewChange<NodeIte
   if (before && after && deepEqual([before.labels, before.taints], [after.labels, after.taints])) return;
   for (const [key, owner] of owners.all()) {
     const template = daemonTemplate(owner);
-    const [was, is] = [before, after].map((node) => (node ? placementOf(template, node) : NOWHERE));
-    if (!deepEqual(was, is) || (is?.stays && pressuresOf(before) !== pressuresOf(after))) yield key;
+    const [previous, current] = [before, after].map((node) => (node ? placementOf(template, node) : NOWHERE));
+    if (!deepEqual(previous, current) || (current?.stays && pressuresOf(before) !== pressuresOf(after))) yield key;
   }
 }
 

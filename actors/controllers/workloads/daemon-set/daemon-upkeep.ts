@@ -44,7 +44,7 @@ function keepOne({ node, pods, starts }: NodePods, upkeep: Upkeep, rules: Daemon
   const waiting = finished.filter((pod) => !removeFinished(pod, upkeep, rules));
   // With surge, the replacement is created while the old pod is still terminating.
   if (rules.hasSurge && starts && live.length + waiting.length === 0) upkeep.create.push(node.name);
-  if (live.length > 1) upkeep.remove.push(...(rules.hasSurge ? beyondPair(live, rules) : live.slice(1)));
+  if (live.length > 1) upkeep.remove.push(...(rules.hasSurge ? surplusPods(live, rules) : live.slice(1)));
 }
 
 /** Schedules a finished pod for deletion. Returns false if it failed and is still in back-off. */
@@ -70,7 +70,7 @@ function removeFinished(
 }
 
 /** Returns the surplus pods. One old and one new pod may coexist while the old is ready and the new is unavailable. */
-function beyondPair(live: readonly PodItem[], { isNew, minReadySeconds, nowMs }: DaemonRules): readonly PodItem[] {
+function surplusPods(live: readonly PodItem[], { isNew, minReadySeconds, nowMs }: DaemonRules): readonly PodItem[] {
   const olds = live.filter((pod) => !isNew(pod));
   const newOne = live.find(isNew);
   // After two template changes both pods are old, and the second may never have become ready.

@@ -13,7 +13,7 @@ export class IndexSet {
       const [first = Number.NaN, last = first] = part === '' ? [] : part.split('-').map(Number);
       return first < end && last >= first ? { first, last: Math.min(last, end - 1) } : [];
     });
-    return new IndexSet(joined(intervals));
+    return new IndexSet(mergeIntervals(intervals));
   }
 
   get size(): number {
@@ -32,20 +32,20 @@ export class IndexSet {
 
   with(indexes: Iterable<number>): IndexSet {
     const more = Array.from(indexes, (index) => ({ first: index, last: index }));
-    return more.length === 0 ? this : new IndexSet(joined([...this.intervals, ...more]));
+    return more.length === 0 ? this : new IndexSet(mergeIntervals([...this.intervals, ...more]));
   }
 
   and(other: IndexSet): IndexSet {
-    return new IndexSet(joined([...this.intervals, ...other.intervals]));
+    return new IndexSet(mergeIntervals([...this.intervals, ...other.intervals]));
   }
 
   /** Returns the size of the intersection with `other`. */
   sharedWith(other: IndexSet): number {
     let count = 0;
     for (let i = 0, k = 0; i < this.intervals.length && k < other.intervals.length; ) {
-      const [one, two] = [this.intervals[i]!, other.intervals[k]!];
-      count += Math.max(0, Math.min(one.last, two.last) - Math.max(one.first, two.first) + 1);
-      if (one.last < two.last) i++;
+      const [own, two] = [this.intervals[i]!, other.intervals[k]!];
+      count += Math.max(0, Math.min(own.last, two.last) - Math.max(own.first, two.first) + 1);
+      if (own.last < two.last) i++;
       else k++;
     }
     return count;
@@ -71,7 +71,7 @@ export class IndexSet {
 }
 
 /** Sorts the intervals and merges those that overlap or are adjacent. */
-function joined(intervals: readonly Interval[]): readonly Interval[] {
+function mergeIntervals(intervals: readonly Interval[]): readonly Interval[] {
   const result: Interval[] = [];
   for (const next of intervals.toSorted((a, b) => a.first - b.first)) {
     const previous = result.at(-1);

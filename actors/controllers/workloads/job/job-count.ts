@@ -21,7 +21,7 @@ export const replacesOnlyFailed = ({ spec }: Job): boolean => spec.podReplacemen
 export const hasFailed = (pod: JobPod, job: Job): boolean =>
   pod.phase === 'Failed' || (!replacesOnlyFailed(job) && pod.terminating && pod.phase !== 'Succeeded');
 
-const hasPlace = ({ index }: JobPod, job: Job): boolean =>
+const hasValidIndex = ({ index }: JobPod, job: Job): boolean =>
   !isIndexed(job) || (index >= 0 && index < (job.spec.completions ?? 0));
 
 interface Uids {
@@ -48,7 +48,7 @@ export interface PodOutcomes {
 function uncountedOf(owner: Job, pods: readonly JobPod[]): readonly JobPod[] {
   const { succeeded, failed } = uidsIn(owner);
   const listed = new Set([...succeeded, ...failed]);
-  return pods.filter((pod) => pod.isTracked && hasPlace(pod, owner) && !listed.has(pod.uid));
+  return pods.filter((pod) => pod.isTracked && hasValidIndex(pod, owner) && !listed.has(pod.uid));
 }
 
 export const isCountingOutcomes = (owner: Job, pods: readonly JobPod[]): boolean =>
@@ -129,7 +129,7 @@ export function tallyJob(
 
 /** Returns how to count a pod now. `none` means that it has been counted or never will be. */
 function outcomeOf(pod: JobPod, job: Job, closing: Closing, counted: IndexSet): keyof Uids | 'later' | 'none' {
-  if (!hasPlace(pod, job)) return isFinished(pod) || pod.terminating || closing.isOver ? 'none' : 'later';
+  if (!hasValidIndex(pod, job)) return isFinished(pod) || pod.terminating || closing.isOver ? 'none' : 'later';
   if (pod.phase === 'Succeeded') {
     if (!isIndexed(job)) return 'succeeded';
     return counted.has(pod.index) ? 'none' : 'later'; // Its index must be in the status first.

@@ -24,7 +24,7 @@ export function decideJob(seen: JobObservation): Plan<Job> {
     steps: [
       { write: [...released].map(untracked) },
       { remove: isSaid ? remainingActivePods(pods) : sizing.remove },
-      { write: isClosed ? [] : lapsed(pods, sizing.remove).map(trackedAgain) },
+      { write: isClosed ? [] : untrackedActivePods(pods, sizing.remove).map(trackedAgain) },
       { create: sizing.create },
       ...events.map((tell) => ({ tell })),
     ],
@@ -40,7 +40,7 @@ export function decideJob(seen: JobObservation): Plan<Job> {
  * Returns active pods whose finalizer a crashed controller removed without deleting them. They are needed again, and
  * would not be counted without it.
  */
-const lapsed = (pods: readonly JobPod[], remove: readonly JobPod[]) =>
+const untrackedActivePods = (pods: readonly JobPod[], remove: readonly JobPod[]) =>
   pods.filter((pod) => isActive(pod) && !pod.isTracked && !remove.includes(pod));
 
 interface Prospect extends Omit<JobProgress, 'isSettled'> {

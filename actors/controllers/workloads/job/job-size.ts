@@ -30,7 +30,7 @@ export function sizingOf(
 ): Sizing {
   const { owner, pods, nowMs } = seen;
   const active = pods.filter(isActive);
-  const wanted = owner.spec.suspend ? 0 : wantedOf(owner, outcomes, active.length);
+  const wanted = owner.spec.suspend ? 0 : desiredActiveCount(owner, outcomes, active.length);
   const remove = surplusOf(seen, active, wanted).slice(0, BURST_MAX);
   if (remove.length > 0) return { create: [], remove };
   const terminating = replacesOnlyFailed(owner) ? pods.filter((pod) => pod.terminating && !isFinished(pod)) : [];
@@ -43,7 +43,7 @@ export function sizingOf(
 }
 
 /** At most the remaining completions. Without `completions`, no pod is created after the first success. */
-function wantedOf({ spec }: Job, { succeeded }: PodOutcomes, active: number): number {
+function desiredActiveCount({ spec }: Job, { succeeded }: PodOutcomes, active: number): number {
   const { parallelism = 1, completions } = spec;
   if (completions === undefined) return succeeded > 0 ? active : parallelism;
   return Math.max(0, Math.min(parallelism, completions - succeeded));

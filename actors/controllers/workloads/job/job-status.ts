@@ -65,10 +65,14 @@ export const isSuspended = (status: Job['status']): boolean =>
 function withSuspension({ spec, status }: Job, now: string): Conditions {
   const { conditions = [] } = status ?? {};
   if ((spec.suspend ?? false) === isSuspended(status)) return conditions;
-  const [is, reason, message] = spec.suspend
+  const [conditionStatus, reason, message] = spec.suspend
     ? (['True', 'JobSuspended', 'Job suspended'] as const)
     : (['False', 'JobResumed', 'Job resumed'] as const);
-  return setCondition(conditions, { type: 'Suspended', status: is, reason, message, lastProbeTime: now }, now);
+  return setCondition(
+    conditions,
+    { type: 'Suspended', status: conditionStatus, reason, message, lastProbeTime: now },
+    now,
+  );
 }
 
 /** Sets the interim condition first, and the terminal condition once all pods are counted. */

@@ -100,7 +100,7 @@ export function foreignClaim(set: StatefulSet, pod: string, ordinal: number, kno
   if (whenDeleted !== 'Delete' && whenScaled !== 'Delete') return undefined;
   const isOurs = ({ uid, kind, name }: OwnerReference) => uid === set.metadata.uid || (kind === 'Pod' && name === pod);
   const foreign = claimsOf(set, ordinal, known).find(({ ownerReferences }) =>
-    ownerReferences?.some((one) => one.controller && !isOurs(one)),
+    ownerReferences?.some((reference) => reference.controller && !isOurs(reference)),
   );
   return foreign && splitKey(foreign.key).name;
 }
@@ -114,9 +114,9 @@ function referencePatch(
   wanted: OwnerReference | undefined,
   ours: readonly OwnerReference[],
 ): object[] | undefined {
-  const isOurs = ({ uid }: OwnerReference) => ours.some((one) => one.uid === uid);
-  if (ownerReferences.some((one) => one.controller && !isOurs(one))) return undefined;
-  const surplus = ownerReferences.filter((one) => isOurs(one) && one.uid !== wanted?.uid);
+  const isOurs = ({ uid }: OwnerReference) => ours.some((reference) => reference.uid === uid);
+  if (ownerReferences.some((reference) => reference.controller && !isOurs(reference))) return undefined;
+  const surplus = ownerReferences.filter((reference) => isOurs(reference) && reference.uid !== wanted?.uid);
   const isPresent = !wanted || ownerReferences.some(({ uid, controller }) => uid === wanted.uid && controller);
   if (surplus.length === 0 && isPresent) return undefined;
   const removals = surplus.map(({ uid }) => ({ $patch: 'delete', uid }));

@@ -87,7 +87,7 @@ function shrink({ condemned }: Members, seen: StatefulObservation, work: Work): 
   const lowestDown = condemned.findLast(({ pod }) => !isServing(pod, seen));
   const isNext = isServing(highest.pod, seen) || highest.pod.trouble !== '' || highest === lowestDown;
   const next = isOrdered(seen.owner) ? (isNext ? [highest] : []) : condemned;
-  for (const { pod, ordinal } of next.filter((one) => !one.pod.terminating)) {
+  for (const { pod, ordinal } of next.filter((entry) => !entry.pod.terminating)) {
     work.tell.push(...conflictOf(seen, pod.name, ordinal));
     work.remove.push(pod);
   }

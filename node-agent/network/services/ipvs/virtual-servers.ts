@@ -78,8 +78,10 @@ export function linesBetween(
   return [
     ...(before?.affinitySeconds === after.affinitySeconds ? [] : [`${before ? '-E' : '-A'} ${settings}`]),
     ...[...after.ends].flatMap(([end, { weight }]) => {
-      const had = before?.ends.get(end)?.weight;
-      return had === weight ? [] : [`${had === undefined ? '-a' : '-e'} ${name} -r ${end} -m -w ${weight}`];
+      const previousWeight = before?.ends.get(end)?.weight;
+      return previousWeight === weight
+        ? []
+        : [`${previousWeight === undefined ? '-a' : '-e'} ${name} -r ${end} -m -w ${weight}`];
     }),
     ...[...(before?.ends.keys() ?? [])].filter((end) => !after.ends.has(end)).map((end) => `-d ${name} -r ${end}`),
   ];
