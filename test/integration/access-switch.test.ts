@@ -7,7 +7,7 @@ import { runTroupe } from '../harness/troupe-process.js';
 const check = await onCluster();
 
 check(
-  'what rules would refuse is let in and reported, then they are switched on',
+  'requests that RBAC would deny are allowed and reported, until enforcement is switched on',
   async (t, { k, namespace, troupe }) => {
     const access = async (word: string) =>
       (await runTroupe(['access', word], { env: { KUBECONFIG: troupe.kubeconfig } })).stdout;

@@ -67,7 +67,7 @@ const expected: Readonly<Record<string, Expected>> = {
 const members = { cluster: 'prod', hosts: '1', gateways: '2', nodes: 'a,b' };
 
 for (const [who, { says, hears }] of Object.entries(expected)) {
-  real(`${who} says and hears what its role needs, and is refused everything else`, async (t) => {
+  real(`${who} can publish and subscribe as its role requires, and is denied everything else`, async (t) => {
     const connection = await connectedAs(t, who, members);
     t.deepEqual(await said(connection, everything), says);
     t.deepEqual(await heard(connection, [...everything, ...patterns]), [
@@ -77,7 +77,7 @@ for (const [who, { says, hears }] of Object.entries(expected)) {
   });
 }
 
-real('faults on purpose are an operator to make and for all to hear only where the cluster allows them', async (t) => {
+real('only an operator can inject faults, and processes receive them only if the cluster allows chaos', async (t) => {
   const chaos = ['prod.chaos', 'prod.chaos.host-1'];
   const allowed = { ...members, allowChaos: true };
   const operator = await connectedAs(t, 'operator.admin', allowed);
@@ -91,14 +91,14 @@ real('faults on purpose are an operator to make and for all to hear only where t
   t.deepEqual([...(await said(agent, chaos)), ...(await heard(agent, chaos))], []);
 });
 
-real('an agent of simulated nodes speaks as each of them and as no other', async (t) => {
+real('an agent of simulated nodes can publish as each of them and as no other node', async (t) => {
   const agent = await connectedAs(t, 'node.sim', { ...members, nodes: 'sim:2' });
   const subjects = ['sim', 'sim-1', 'sim-2', 'sim-3', 'simple'].map((node) => `prod.up.${node}.ask`);
   t.deepEqual(await said(agent, subjects), subjects.slice(0, 3));
 });
 
 real(
-  'who has no key, or that of another cluster or of a member that was removed, is not let in or hears nothing',
+  'a client without a key, or with that of another cluster or a removed member, is rejected or receives nothing',
   async (t) => {
     const stage = new AclStage(t);
     stage.make(members);

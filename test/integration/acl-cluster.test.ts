@@ -38,7 +38,7 @@ const deployment = {
 };
 
 real(
-  'the example of three hosts, two gateways and an agent serves kubectl with the rights of their roles and is refused nothing',
+  'the example with three hosts, two gateways and an agent serves kubectl under its ACLs without a denial',
   async (t) => {
     const data = mkdtempSync(path.join(tmpdir(), 'troupe-compose-'));
     const stage = new AclStage(t);

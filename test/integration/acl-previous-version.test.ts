@@ -22,7 +22,7 @@ const rightsOf531b6ce = {
 };
 
 realTest(
-  'an agent with the rights of an older release hears what is for its node, and says in one line what it cannot hear',
+  "an agent with the ACL of an older release receives its node's feeds, and logs one line about the denied ones",
   async (t) => {
     const host = '{ user: host, password: "p" }';
     const agent = `{ user: agent, password: "p", permissions: ${JSON.stringify(rightsOf531b6ce)} }`;

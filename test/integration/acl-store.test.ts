@@ -45,7 +45,7 @@ const never: readonly Command[] = [
   ['EXPIRE', own, 1],
 ];
 
-real('a host reads and writes the keys of its own cluster alone', async (t) => {
+real('a host reads and writes only the keys of its own cluster', async (t) => {
   const { host, refused } = await stageOf(t);
   t.is(await host.hset(own, 'rev', 1), 1);
   t.is(await host.hget(own, 'rev'), '1');
@@ -57,7 +57,7 @@ real('a host reads and writes the keys of its own cluster alone', async (t) => {
   for (const command of never) t.true(await refused(host, ...command), command.join(' '));
 });
 
-real('a gateway reads the keys of its own cluster alone, and writes none, in scripts neither', async (t) => {
+real('a gateway reads only the keys of its own cluster, and cannot write, even in scripts', async (t) => {
   const { host, gateway, refused } = await stageOf(t);
   await host.hset(own, 'rev', 1);
   t.is(await gateway.hget(own, 'rev'), '1');
@@ -76,7 +76,7 @@ real('a gateway reads the keys of its own cluster alone, and writes none, in scr
   t.is(await host.hget(own, 'rev'), '1');
 });
 
-real('nobody gets in without a name, with a wrong password, or with that of a member that was removed', async (t) => {
+real('a login without a name, with a wrong password or as a removed member is rejected', async (t) => {
   const { stage, redis } = await stageOf(t);
   for (const [user, file] of [
     ['default', 'prod/host.host-1/store.password'],
@@ -103,7 +103,7 @@ real('nobody gets in without a name, with a wrong password, or with that of a me
   await t.throwsAsync(removed.ping());
 });
 
-real('a replica follows with the rights of troupe.replica, which are good for nothing else', async (t) => {
+real('the ACL of troupe.replica allows replication and nothing else', async (t) => {
   const { stage, redis, host, refused } = await stageOf(t);
   const password = stage.secret('redis-replica.password');
   const replica = await stage.redis({
@@ -120,7 +120,7 @@ real('a replica follows with the rights of troupe.replica, which are good for no
     t.true(await refused(follower, ...command), command.join(' '));
 });
 
-test('every command in the scripts of the store is one that hosts may run, and in those that only read one that gateways may', (t) => {
+test("hosts may run every command in the store's scripts, and gateways every command in the read-only scripts", (t) => {
   const commandsOf = (scripts: readonly { readonly text: string }[]) => [
     ...new Set(
       scripts.flatMap(({ text }) =>

@@ -29,7 +29,7 @@ limitedResources: [{ resource: services, matchContains: [services.loadbalancers]
 
 const containers = [{ name: 'a', image: 'registry.example/a:1', imagePullPolicy: 'IfNotPresent' }];
 
-test('chosen plug-ins look at what users and controllers write, with the settings of the file', async (t) => {
+test('enabled plugins check the writes of users and controllers, with the settings of the configuration file', async (t) => {
   t.timeout(deadlineFor(120_000));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-admission-'));
   t.teardown(() => rmSync(folder, { recursive: true }));

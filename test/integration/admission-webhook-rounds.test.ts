@@ -6,7 +6,7 @@ import { MAPS, WebhookStage } from '../harness/webhook-stage.js';
 const set = (name: string) => patching({ op: 'add', path: `/data/${name}`, value: 'set' });
 const again = { reinvocationPolicy: 'IfNeeded' };
 
-test('webhooks that wish it are called once more where the object was changed after them', async (t) => {
+test('webhooks that request reinvocation are called again if a later one changed the object', async (t) => {
   const hook = await webhookServer(t, { '/first': set('first'), '/second': set('second') });
   const stage = await WebhookStage.start(t);
   await stage.register(
@@ -23,7 +23,7 @@ test('webhooks that wish it are called once more where the object was changed af
   t.deepEqual(hook.asked.at(-1).object.data, { key: 'value', first: 'set', second: 'set' });
 });
 
-test('a deletion is seen with what is deleted, can be refused, and leaves nothing to change', async (t) => {
+test('a webhook receives the object being deleted, and can deny the deletion but not patch it', async (t) => {
   const hook = await webhookServer(t, { '/patching': set('x'), '/refusing': { allowed: false } });
   const stage = await WebhookStage.start(t);
   await stage.create('a', { key: 'value' });
@@ -49,7 +49,7 @@ test('a deletion is seen with what is deleted, can be refused, and leaves nothin
   t.is((await stage.api.request('DELETE', `${MAPS}/a`)).status, 200);
 });
 
-test('no webhook keeps anybody from changing and deleting webhooks', async (t) => {
+test('no webhook can block the update or deletion of webhook configurations', async (t) => {
   const hook = await webhookServer(t, { '/': { allowed: false } });
   const stage = await WebhookStage.start(t);
   const rules = [{ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*/*'] }];
@@ -86,7 +86,7 @@ test('a webhook for another version of a kind sees and patches that version', as
   t.deepEqual([kind.version, requestKind.version, object.apiVersion], ['v1', 'v2', 'autoscaling/v1']);
 });
 
-test('a webhook that breaks the list of managers changes all else, and the client is told', async (t) => {
+test('if a webhook corrupts managedFields, its other changes apply and the client gets a warning', async (t) => {
   const broken = { op: 'add', path: '/metadata/managedFields', value: [{ manager: 'old' }] };
   const hook = await webhookServer(t, { '/': patching(broken, { op: 'add', path: '/data/more', value: 'set' }) });
   const stage = await WebhookStage.start(t);
@@ -105,7 +105,7 @@ const managersOf = (object: any) => object?.metadata.managedFields?.map(({ manag
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 
 for (const kind of ['Mutating', 'Validating'] as const)
-  test(`a ${kind} webhook sees who manages the fields of the object, and of the old one`, async (t) => {
+  test(`a ${kind} webhook receives the managedFields of the new and the old object`, async (t) => {
     const hook = await webhookServer(t, {});
     const stage = await WebhookStage.start(t);
     await stage.register(kind, hook, {});
@@ -127,7 +127,7 @@ for (const kind of ['Mutating', 'Validating'] as const)
     t.deepEqual(hook.asked[1].object.metadata.managedFields, patched.metadata.managedFields);
   });
 
-test('what a webhook makes of the list of managers is stored', async (t) => {
+test("a webhook's changes to managedFields are stored", async (t) => {
   const hook = await webhookServer(t, {
     '/renaming': patching({ op: 'replace', path: '/metadata/managedFields/0/manager', value: 'company' }),
     '/removing': patching({ op: 'remove', path: '/metadata/managedFields' }),

@@ -13,7 +13,7 @@ const aPod = (name: string) => ({
 });
 const PODS = '/api/v1/namespaces/default/pods';
 
-test('a validating webhook refuses a ConfigMap and a pod with its own words, code and reason', async (t) => {
+test('a validating webhook denies a ConfigMap and a pod with its own message, code and reason', async (t) => {
   const hook = await webhookServer(t, {
     '/maps': { allowed: false, status: { message: 'no maps here', code: 403, reason: 'Forbidden' } },
     '/pods': { allowed: false },
@@ -46,7 +46,7 @@ test('a mutating webhook changes a ConfigMap and a pod, which get their defaults
   t.is(body.spec.initContainers[0].ports[0].protocol, 'TCP');
 });
 
-test('a webhook behind a Service is called at it, and shown all of the write', async (t) => {
+test('a webhook behind a Service is called through it, and receives the complete request', async (t) => {
   const hook = await webhookServer(t, {});
   const stage = await WebhookStage.start(t);
   const { port, caBundle } = hook;
@@ -89,7 +89,7 @@ test('a webhook behind a Service is called at it, and shown all of the write', a
   t.deepEqual(hook.called, ['/x?timeout=10s']);
 });
 
-test('a call that fails fails the write in Kubernetes words, unless the policy of the webhook ignores it', async (t) => {
+test("a failed call fails the write with Kubernetes' message, unless the failure policy is Ignore", async (t) => {
   const hook = await webhookServer(t, {
     '/broken': (response) => response.writeHead(500).end('I am ill'),
     '/liar': (response, { kind, apiVersion }) =>
@@ -135,7 +135,7 @@ test('a call that fails fails the write in Kubernetes words, unless the policy o
   }
 });
 
-test('a webhook that hangs ends in its time, and meanwhile holds up no write but its own', async (t) => {
+test('a hanging webhook times out, and blocks no other write meanwhile', async (t) => {
   const held: (() => void)[] = [];
   const hook = await webhookServer(t, {
     '/hanging': () => {},
@@ -165,7 +165,7 @@ test('a webhook that hangs ends in its time, and meanwhile holds up no write but
   t.is((await slow).status, 201);
 });
 
-test('a patch that does not apply, or makes something else of the object, fails the write', async (t) => {
+test("a patch that does not apply, or changes the object's identity, fails the write", async (t) => {
   const hook = await webhookServer(t, {
     '/nowhere': patching({ op: 'remove', path: '/data/none/deeper' }),
     '/typed': patching({ op: 'replace', path: '/data', value: 5 }),
@@ -188,7 +188,7 @@ test('a patch that does not apply, or makes something else of the object, fails 
   t.is((await stage.api.ok('GET', '/api/v1/namespaces/kube-system/configmaps')).items.length, 0);
 });
 
-test('a webhook sees only what meets its conditions; one that can not be told refuses the write, or skips the webhook', async (t) => {
+test('a webhook is called only if its match conditions hold; a failing condition denies the write or skips the webhook', async (t) => {
   const hook = await webhookServer(t, { '/': { allowed: false } });
   const stage = await WebhookStage.start(t);
   const when = (expression: string, failurePolicy = 'Fail') => ({

@@ -133,7 +133,7 @@ withDocker(
 );
 
 withDocker(
-  'a killed container is restarted and its end is told; one that keeps ending waits with back-off',
+  'a killed container is restarted and its termination is reported; one that keeps exiting backs off',
   async (t) => {
     await create('killed', RUNS);
     await create('crashing', 'echo last words > /dev/termination-log; exit 3');
@@ -196,7 +196,7 @@ withDocker(
 const hasNfs = Boolean(process.env['TROUPE_TEST_NFS']);
 
 (hasNfs ? withDocker : test.serial.skip)(
-  `pods share a folder of an NFS server, and go also while that is away${hasNfs ? '' : ' (skipped: npm run check:nfs has a kernel with NFS)'}`,
+  `pods share a directory of an NFS server, and can be deleted while it is unavailable${hasNfs ? '' : ' (skipped: npm run check:nfs has a kernel with NFS)'}`,
   async (t) => {
     const served = '/srv/nfs';
     const server = await startNfsServer(served);

@@ -49,7 +49,7 @@ const pods = ({ namespace }: ClusterTestContext) => `/api/v1/namespaces/${namesp
 const deployments = ({ namespace }: ClusterTestContext) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
 
 check(
-  'who asks for YAML gets it: of an object, a list, an answer to a write and a refusal',
+  'a client that requests YAML gets it for an object, a list, a write response and an error',
   async (t, { troupe, namespace }) => {
     const api = rawApi(troupe.kubeconfig);
     const headers = { accept: 'application/yaml' };
@@ -109,7 +109,7 @@ check('malformed JSON, YAML and protobuf are bad requests', async (t, place) => 
 });
 
 check(
-  'unknown and repeated fields are refused strictly, warned of, or dropped in silence, as the client asks',
+  'unknown and duplicate fields cause an error, a warning or nothing, as fieldValidation specifies',
   async (t, place) => {
     const body =
       '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"x","nmae":"y"},"data":{"a":"1","a":"2"},"dta":{}}';
@@ -238,7 +238,7 @@ check('illegal values are unprocessable, every cause with its field', async (t, 
   });
 });
 
-check('immutable fields stay what they were', async (t, place) => {
+check('immutable fields cannot be changed', async (t, place) => {
   const { k } = place;
   await k.apply(aPod('p'), aDeployment('web'), { ...aConfigMap('fixed'), immutable: true });
   t.regex(
@@ -350,7 +350,7 @@ check('a body over 3 MiB is too large, whatever its length said, and the connect
   });
 });
 
-check('a resourceVersion or uid that has passed is a conflict, and a precondition is one as well', async (t, place) => {
+check('a stale resourceVersion or uid is a conflict, and so is a failed precondition', async (t, place) => {
   const { k } = place;
   await k.apply(aConfigMap('one'));
   const old = await k.get('cm one');
@@ -401,7 +401,7 @@ check('a resourceVersion or uid that has passed is a conflict, and a preconditio
   });
 });
 
-check('a patch that does not apply, or leads to something illegal, changes nothing', async (t, place) => {
+check('a patch that does not apply, or produces an invalid object, changes nothing', async (t, place) => {
   await place.k.apply(aConfigMap('one'), aDeployment('web'));
   await place.k.ok('rollout status deploy/web --timeout=30s');
   await storesNothing(t, place, async () => {
@@ -460,7 +460,7 @@ check('a patch that does not apply, or leads to something illegal, changes nothi
   });
 });
 
-check('who brings no certificate is nobody: 401, except for health and version', async (t, place) => {
+check('a client without a certificate gets 401, except for health and version', async (t, place) => {
   const send = (path: string) => api(place)('GET', path, undefined, { anonymous: true });
   isRefused(t, await send('/api/v1/pods'), { status: 401, reason: 'Unauthorized', message: /^Unauthorized$/ });
   for (const path of ['/livez', '/readyz', '/healthz', '/version']) t.is((await send(path)).status, 200, path);

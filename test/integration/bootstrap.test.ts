@@ -68,7 +68,7 @@ function aCheckout(t: ExecutionContext): Checkout {
 
 const codeOf = async (child: ChildProcess) => (await once(child, 'exit'))[0] as number | null;
 
-test('of those who start at once in a fresh checkout one installs and compiles, also after one that was killed', async (t) => {
+test('of concurrent starts in a fresh checkout only one installs and compiles, also after one was killed', async (t) => {
   const { start, calls } = aCheckout(t);
   const killed = start('up', { HANG: 'yes' });
   await waitFor(() => calls().includes('install'));
@@ -116,7 +116,7 @@ test('npm install -g of a git URL, which npm cannot do, is refused', async (t) =
   t.is(await codeOf(start('prepare', clone)), 1);
 });
 
-test('where npm waits for a registry that does not answer, a line says so and which command shows why', async (t) => {
+test('if npm waits for an unresponsive registry, a line reports it and names a command for diagnosis', async (t) => {
   const { folder, start, calls, log } = aCheckout(t);
   const isSaid = `grep -q 'check that the registry is reachable: npm ping ' ${log}`;
   writeFileSync(

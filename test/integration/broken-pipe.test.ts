@@ -6,7 +6,7 @@ import test from 'ava';
 
 const program = path.join(fileURLToPath(new URL('../../..', import.meta.url)), 'cli', 'bootstrap.cjs');
 
-test('a command whose reader has left does its work and complains of nothing', async (t) => {
+test('a command whose output pipe is closed completes without an error', async (t) => {
   const child = spawn(process.execPath, [program, 'completion', 'bash'], { stdio: ['ignore', 'pipe', 'pipe'] });
   child.stdout.destroy();
   let complaints = '';

@@ -56,7 +56,7 @@ async function start(t: ExecutionContext, proxies?: TrustedProxies) {
   return { ca, connect };
 }
 
-test('only a certificate of the cluster, for clients and of today, says who somebody is', async (t) => {
+test('only a currently valid client certificate signed by the cluster authenticates a user', async (t) => {
   const { ca, connect } = await start(t);
   const who = async (certificate: ReturnType<typeof makeCertificate>) => (await connect(certificate)()).who;
   t.is(await who(made({}, ca)), 'jane');
@@ -69,7 +69,7 @@ test('only a certificate of the cluster, for clients and of today, says who some
   t.is(await who(made({}, between)), 401, 'signed by a client');
 });
 
-test('a connection that is kept is refused once its certificate has ended', async (t) => {
+test('an open connection is rejected once its certificate has expired', async (t) => {
   const { ca, connect } = await start(t);
   const notAfterMs = (Math.floor(Date.now() / 1000) + 10) * 1000;
   const ask = connect(made({ notAfterMs }, ca));
@@ -85,7 +85,7 @@ const NAMING = {
   extraPrefixes: ['x-remote-extra-'],
 };
 
-test('a proxy names users if an authority for proxies has signed its certificate, and nobody else does', async (t) => {
+test('only a proxy whose certificate is signed by the front proxy CA can specify users', async (t) => {
   const proxies = new TrustedProxies({ headers: NAMING, names: ['login'] });
   const authority = anAuthority();
   proxies.trust(authority.certificatePem);

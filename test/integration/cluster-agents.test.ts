@@ -41,14 +41,14 @@ const idOf = (status: { containerID: string }) => status.containerID.replace('do
 const megabytesOf = (pid: number): number =>
   Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / 1_024;
 
-check(`pods reach the API over the bus, since its gateway listens for its own machine alone${skipped}`, async (t) => {
+check(`pods reach the API over the bus when the gateway listens only locally${skipped}`, async (t) => {
   const reached = await k.run(['exec', 'p', '--', 'nc', '-w', '5', 'kubernetes.default', '443']);
   t.deepEqual([reached.code, reached.stderr], [0, '']);
   const answer = await requestApiFromPod(k, 'p', '/api/v1/namespaces/default/secrets');
   t.is(answer, '403', 'by roles, with a certificate for this address');
 });
 
-check(`200 MB through a stream, and a reader that stops, grow nobody's memory${skipped}`, async (t) => {
+check(`200 MB through a stream, and a stalled reader, increase the memory of no process${skipped}`, async (t) => {
   const pids = [cluster.gateway.pid, cluster.nodes[0]!.pid, cluster.nats.pid];
   const before = pids.map(megabytesOf);
   const most = [...before];

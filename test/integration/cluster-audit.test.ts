@@ -20,7 +20,7 @@ const loggedIn = ({ dataFolder }: { readonly dataFolder: string }): string[] =>
     .filter(({ objectRef }) => objectRef?.namespace === 'shop' || objectRef?.name === 'shop')
     .map(({ user, verb, objectRef }) => `${user.username.split(':').at(-1)} ${verb} ${objectRef.resource}`);
 
-check('a gateway logs what users ask for, and a host what its controllers write', async (t) => {
+check('a gateway audits the requests of users, and a host the writes of its controllers', async (t) => {
   t.timeout(deadlineFor(240_000));
   const policy = path.join(root, 'deploy', 'examples', 'audit-policy.yaml');
   const cluster = await ClusterProcesses.start({ hosts: 1, storeFlags: ['--audit-policy', policy] });

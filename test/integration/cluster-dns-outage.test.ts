@@ -13,7 +13,7 @@ const why =
   process.getuid?.() === 0 ? await findSkipReason({ runtime: 'docker' }) : 'only an agent that is root has DNS';
 const check = why ? test.skip : test;
 
-check(`names are found without a control plane${why ? ` (skipped: ${why})` : ''}`, async (t) => {
+check(`names resolve without a control plane${why ? ` (skipped: ${why})` : ''}`, async (t) => {
   const cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1 });
   t.teardown(() => cluster.stop());
   const [node] = cluster.nodes;

@@ -39,7 +39,7 @@ async function found(k: KubectlSession, name: string): Promise<string> {
 }
 
 check(
-  'a pod finds Services, pods of headless ones and ports by name, and hears what does not exist',
+  'a pod resolves Services, pods of headless Services and ports, and gets an error for unknown names',
   async (t, place) => {
     const { k, namespace } = place;
     await k.apply(
@@ -91,7 +91,7 @@ check(
   },
 );
 
-check('pods are told the address of kube-dns, and no event says that DNS is missing', async (t, { k, namespace }) => {
+check('pods get the address of kube-dns, and no event reports missing DNS', async (t, { k, namespace }) => {
   await k.apply(aPod('tool', idle));
   await k.ok('wait --for=condition=Ready pod tool --timeout=60s');
   const lines = (await k.ok('exec tool -- cat /etc/resolv.conf')).trim().split('\n');

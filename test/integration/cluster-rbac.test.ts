@@ -9,7 +9,7 @@ process.env['TROUPE_TEST_SETTING'] = 'cluster';
 const why = await findSkipReason({});
 const check = why ? test.skip : test;
 
-check(`in a cluster of processes rights come and go with bindings${why ? ` (skipped: ${why})` : ''}`, async (t) => {
+check(`in a multi-process cluster, permissions follow their bindings${why ? ` (skipped: ${why})` : ''}`, async (t) => {
   const cluster = await ClusterProcesses.start({ hosts: 1 });
   t.teardown(() => cluster.stop());
   const k = cluster.kubectl.in('default');

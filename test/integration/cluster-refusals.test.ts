@@ -69,7 +69,7 @@ function placeOf(t: ExecutionContext): Place {
 const nowhere = ['--bus', 'nats://127.0.0.1:1', '--store', 'redis://127.0.0.1:1'];
 const password = 'authorization { users: [ { user: troupe, password: "right" } ] }';
 
-real('settings that can work nowhere are refused before anything is tried', async (t) => {
+real('invalid settings are rejected before any connection is attempted', async (t) => {
   const place = placeOf(t);
   const said = await Promise.all([
     place.refused('host', '--bus', 'nats://troupe:s3cret@h:4222', '--store', 'redis://h'),
@@ -98,7 +98,7 @@ real('settings that can work nowhere are refused before anything is tried', asyn
   );
 });
 
-real('servers that are not there are waited for, and each is named while it is', async (t) => {
+real('a process waits for unavailable servers, and names each one meanwhile', async (t) => {
   const place = placeOf(t);
   const [natsPort, redisPort] = [await freePort(), await freePort()];
   const host = place.start(
@@ -123,7 +123,7 @@ real('servers that are not there are waited for, and each is named while it is',
   await t.notThrowsAsync(gateway.prints(/kubeconfig +\S+/));
 });
 
-real('a node without a host says what it waits for, and is ready once there is one', async (t) => {
+real('a node without a host reports what it waits for, and becomes ready once there is one', async (t) => {
   const place = placeOf(t);
   const [nats, redis] = await Promise.all([place.nats(), place.redis()]);
   const node = place.start('node', '--bus', nats.url, '--runtime', 'simulated', '--nodes', '3');
@@ -133,7 +133,7 @@ real('a node without a host says what it waits for, and is ready once there is o
   t.is(node.output.match(/Waiting/g)!.length, 1, 'it says so once');
 });
 
-real('a NATS that refuses the password, the key, or carries too little is named with the remedy', async (t) => {
+real('a NATS that rejects the password or key, or has a small max_payload, is reported with the fix', async (t) => {
   const place = placeOf(t);
   const guarded = await place.nats({ config: password });
   const tiny = await place.nats({ config: 'max_payload: 4096' });
@@ -156,7 +156,7 @@ real('a NATS that refuses the password, the key, or carries too little is named 
 });
 
 real(
-  'a Redis that refuses the password, may drop objects, only replicates, flushes late, or is none is named with the remedy',
+  'a Redis that rejects the password, may evict, is a replica, flushes late or is no Redis is reported with the fix',
   async (t) => {
     const place = placeOf(t);
     const nats = await place.nats();
@@ -189,7 +189,7 @@ real(
   },
 );
 
-real('a Redis with TLS is believed by the CA that is named, and by no other', async (t) => {
+real('a Redis with TLS is verified against the specified CA only', async (t) => {
   const place = placeOf(t);
   const { certificatePem, keyPem, caPem } = await tlsFiles();
   const port = await freePort();

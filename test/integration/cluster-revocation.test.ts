@@ -55,7 +55,7 @@ async function grant(api: RawApi, name: string, { collection }: Revocation) {
   return async (at: RawApi) => (await at('GET', `/api/v1/${HOME}/pods`, undefined, options)).status;
 }
 
-check('a revoked right is over with the next request, at the gateway that was told and at another', async (t) => {
+check('a revoked permission is denied from the next request on, at the same gateway and at another', async (t) => {
   t.timeout(deadlineFor(240_000));
   const cluster = await ClusterProcesses.start({ flags: ['--allow-chaos'] });
   t.teardown(() => cluster.stop());

@@ -48,7 +48,7 @@ function opened({ file, folder }: { file: string; folder: string }) {
   return { clock, warnings, providers: new CredentialProviders(readCredentialProviders(file, folder), clock, logger) };
 }
 
-test('a provider is asked for its images alone, once for pods that start together, and again when its answer is old', async (t) => {
+test('a provider is called only for its images, once for pods that start together, and again when its response expires', async (t) => {
   const provider = aProvider(t, answerOf({}));
   const { providers, clock } = opened(provider);
   const logins = [JSON.stringify({ auths: auth })];
@@ -77,7 +77,7 @@ for (const [said, asked] of [
   [{ cacheKeyType: 'Image' }, 3],
   [{ cacheDuration: '0s' }, 4],
 ] as const)
-  test(`an answer with ${JSON.stringify(said)} makes ${asked} of four questions reach the provider`, async (t) => {
+  test(`a response with ${JSON.stringify(said)} lets ${asked} of four lookups reach the provider`, async (t) => {
     const provider = aProvider(t, answerOf(said));
     const { providers } = opened(provider);
     for (const image of ['eu.shop.example/a', 'eu.shop.example/a', 'eu.shop.example/b', 'us.shop.example/a'])
@@ -85,7 +85,7 @@ for (const [said, asked] of [
     t.is(provider.requests().length, asked);
   });
 
-test('a provider that fails or says something else gives no login, and the log says why without its password', async (t) => {
+test('a failed or invalid provider response gives no credentials, and is logged without the password', async (t) => {
   for (const [answer, said] of [
     ['', /^the provider exited with \d+: .*no role$/],
     ['open-sesame', /^the provider's output is not valid JSON$/],
@@ -98,7 +98,7 @@ test('a provider that fails or says something else gives no login, and the log s
   }
 });
 
-test('what is wrong in the file is said with its place', (t) => {
+test('errors in the configuration file are reported with their location', (t) => {
   for (const [field, value] of Object.entries({
     name: 'absent',
     apiVersion: 'v1',

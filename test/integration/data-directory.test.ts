@@ -56,7 +56,7 @@ check('what was acknowledged is there after a stop and a start, with the same ce
 });
 
 check(
-  'a start that names no port keeps that of the last one, so that copies of the kubeconfig go on working, and leaves the namespace that people chose in it',
+  'a start without a port reuses the last one, so that copied kubeconfigs keep working, and keeps the chosen namespace',
   async (t) => {
     const data = aFolder(t);
     const first = await startTroupe(t, { data });
@@ -73,7 +73,7 @@ check(
   },
 );
 
-check('status --data tells of the cluster of that folder alone', async (t) => {
+check('status --data reports only the cluster of that directory', async (t) => {
   const [one, other] = [await startTroupe(t, { data: aFolder(t) }), await startTroupe(t, { data: aFolder(t) })];
   const status = async (data: string) => (await runTroupe(['status', '--data', data])).stdout;
   const said = await status(one.dataFolder);
@@ -112,7 +112,7 @@ check('a damaged data file is refused in one line that names it, and left as it 
   t.deepEqual((await mended.kubectl.get('cm one')).data, { color: 'red' });
 });
 
-check("somebody else's folder is refused and left as it is, by up and by down", async (t) => {
+check('an unrelated directory is rejected and left unchanged by up and down', async (t) => {
   const data = aFolder(t);
   mkdirSync(path.join(data, 'store'));
   writeFileSync(path.join(data, 'store', 'data.mdb'), 'my own diary\n'.repeat(1_000));
@@ -124,7 +124,7 @@ check("somebody else's folder is refused and left as it is, by up and by down", 
   t.deepEqual(contentOf(data), before);
 });
 
-check('a copied data folder runs as a cluster of its own', async (t) => {
+check('a copied data directory runs as a cluster of its own', async (t) => {
   const data = aFolder(t);
   const troupe = await startTroupe(undefined, { data });
   await troupe.kubectl.apply(aConfigMap('one'));
@@ -136,7 +136,7 @@ check('a copied data folder runs as a cluster of its own', async (t) => {
   t.deepEqual((await second.kubectl.get('cm one')).data, { color: 'red' });
 });
 
-check('a port in use is one line that says so, and nothing is left of the folder of that start', async (t) => {
+check('a port in use is reported in one line, and the failed start leaves no directory behind', async (t) => {
   const server = createServer();
   const port = await new Promise<number>((resolve) =>
     server.listen(0, '127.0.0.1', () => resolve((server.address() as { port: number }).port)),
@@ -151,7 +151,7 @@ check('a port in use is one line that says so, and nothing is left of the folder
   t.deepEqual(readdirSync(folder), []);
 });
 
-check('a file in the place of the data folder is named in one line, and left as it is', async (t) => {
+check('a file at the path of the data directory is reported in one line and left unchanged', async (t) => {
   const file = path.join(aFolder(t), 'web.yaml');
   writeFileSync(file, 'kind: Pod\n');
   for (const data of [file, path.join(file, 'data')])
@@ -163,7 +163,7 @@ check('a file in the place of the data folder is named in one line, and left as 
 });
 
 check(
-  'a data folder where no folders can be made is refused in one line, by every command that makes one',
+  'a data directory that cannot be created is reported in one line by every command that creates one',
   async (t) => {
     const line =
       'troupe: failed to create data directory /proc/x: cannot create directories in /proc. Choose another directory with --data\n';
@@ -174,7 +174,7 @@ check(
   },
 );
 
-check('a data folder that this user may not write to is named by up and by down, with what to do', async (t) => {
+check('up and down report an unwritable data directory with the fix', async (t) => {
   const data = aFolder(t);
   chmodSync(data, 0o500);
   const nobody = process.getuid!() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
@@ -185,7 +185,7 @@ check('a data folder that this user may not write to is named by up and by down,
   }
 });
 
-check('a second start beside a running one attaches to it, and its end leaves the first alone', async (t) => {
+check('a second start attaches to the running cluster, and its exit does not stop the first', async (t) => {
   const troupe = await startTroupe(t, { data: aFolder(t) });
   const second = new TroupeProcess({ data: troupe.dataFolder });
   await second.ready();
@@ -209,7 +209,7 @@ check('after an upgrade, a second start says that the running process is of anot
   await second.stop('SIGINT');
 });
 
-check('a folder that a frozen process still holds is refused', async (t) => {
+check('a directory that a frozen process still holds is refused', async (t) => {
   const troupe = await startTroupe(undefined, { data: aFolder(t) });
   rmSync(path.join(troupe.dataFolder, 'run.json'));
   t.regex(await refusal(troupe.dataFolder), /^troupe: [^\n]*(in use|is used|holds|another process)[^\n]*\n$/);
@@ -226,7 +226,7 @@ check('down stops a running cluster; --purge leaves nothing of it', async (t) =>
 });
 
 check(
-  'of two clusters, what down suggests deletes the one that it stopped, and one that runs only with --yes',
+  'with two clusters, the command that down suggests deletes the stopped one; a running one requires --yes',
   async (t) => {
     const [first, second] = [await startTroupe(t, { data: aFolder(t) }), await startTroupe(t, { data: aFolder(t) })];
     const { stderr } = await runTroupe(['down', '--data', second.dataFolder]);
@@ -256,7 +256,7 @@ check('a purge that stopped halfway can be repeated: the id of the cluster is de
   t.false(existsSync(troupe.dataFolder));
 });
 
-check('a start without flags goes on with the nodes that the cluster had', async (t) => {
+check('a start without flags keeps the nodes that the cluster had', async (t) => {
   const data = aFolder(t);
   const shapes = path.join(data, 'shapes.yaml');
   writeFileSync(shapes, 'shapes: [{ name: big, count: 2, cpu: 64 }, { name: small, count: 1, cpu: 2 }]\n');
@@ -275,7 +275,7 @@ check('a start without flags goes on with the nodes that the cluster had', async
   t.regex(third.output, /^--nodes 2 creates simulated nodes, which run no real containers\.$/m);
 });
 
-check('a start without flags opens nothing that was closed, and says where the API no longer listens', async (t) => {
+check('a start without flags exposes nothing new, and reports where the API no longer listens', async (t) => {
   const data = aFolder(t);
   const flags = ['--runtime', 'simulated'];
   const first = await startTroupe(undefined, {
@@ -295,7 +295,7 @@ check('a start without flags opens nothing that was closed, and says where the A
   t.is((await second.kubectl.run('auth can-i get secrets --as jane')).stdout, 'no\n');
 });
 
-check('a second start says which of its flags the running cluster does not take', async (t) => {
+check('a second start reports which of its flags do not apply to the running cluster', async (t) => {
   const troupe = await startTroupe(t, { data: aFolder(t), nodes: 2 });
   const second = await new TroupeProcess({ data: troupe.dataFolder, nodes: 5, flags: ['--rebalance'] }).ready();
   t.regex(second.output, /^The running cluster ignores --nodes 5, --rebalance\. .*npm run down -- --data/m);
@@ -306,7 +306,7 @@ check('a second start says which of its flags the running cluster does not take'
 });
 
 check(
-  '--purge leaves alone what others keep inside: the folder of a node that lives, the files of a Redis',
+  '--purge keeps the data of other processes: the directory of a running node and the files of a Redis',
   async (t) => {
     const data = aFolder(t);
     writeFileSync(path.join(data, 'cluster-id'), 'one\n');

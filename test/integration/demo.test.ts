@@ -64,7 +64,7 @@ test.serial('with simulated pods, the page says so and each answer comes from th
   });
 });
 
-test.serial('a demo that is detached beside a running cluster has its page until the cluster ends', async (t) => {
+test.serial('a detached demo on a running cluster serves its page until the cluster stops', async (t) => {
   const data = newDataDirectory();
   t.teardown(() => runTroupe(['down', '--purge', '--yes', '--data', data]));
   const start = ['up', '--detach', '--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];

@@ -9,7 +9,7 @@ import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
 const why = await findSkipReason({ runtime: 'docker' });
 const checkDocker = why ? test.skip : test;
 
-test('a detached start ends when the cluster answers, again does nothing, and down --purge leaves no trace', async (t) => {
+test('a detached start returns when the cluster responds, a second one does nothing, and down --purge leaves no trace', async (t) => {
   const data = newDataDirectory();
   t.teardown(() => rmSync(data, { recursive: true, force: true }));
   const start = ['up', '-d', '--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
@@ -25,7 +25,7 @@ test('a detached start ends when the cluster answers, again does nothing, and do
   t.false(existsSync(data));
 });
 
-test('a detached start that fails says why and has the code of the failure', async (t) => {
+test('a failed detached start reports the cause and exits with its code', async (t) => {
   const data = newDataDirectory();
   t.teardown(() => rmSync(data, { recursive: true, force: true }));
   const start = runTroupe(['up', '--detach', '--runtime', 'simulated', '--bus', 'nats://127.0.0.1:1', '--data', data]);
@@ -44,7 +44,7 @@ checkDocker(
   },
 );
 
-test('an empty name of a data folder is refused, because it would mean the current folder', async (t) => {
+test('an empty data directory name is rejected, because it would mean the current directory', async (t) => {
   for (const command of ['up', 'down']) {
     const error = (await t.throwsAsync(runTroupe([command, '--data', '']))) as Error & { stderr: string };
     t.regex(error.stderr, /^error: option '--data-dir, --data <dir>' argument '' is invalid\. Must not be empty\.$/m);

@@ -72,7 +72,7 @@ test('another resolver understands each type of record', async (t) => {
   await t.throwsAsync(client.resolve6(`old.${svc}`), { code: 'ENODATA' });
 });
 
-test('300 addresses come by TCP, from the cluster and from upstream; names outside are asked upstream', async (t) => {
+test('300 addresses are returned over TCP, from the cluster and from upstream; external names are forwarded', async (t) => {
   const { client } = await aClient(t);
   t.is((await client.resolve4(`crowd.${svc}`)).length, 300);
   t.is((await client.resolve4('crowd.a.svc.example.com')).length, 300);
@@ -82,7 +82,7 @@ test('300 addresses come by TCP, from the cluster and from upstream; names outsi
   await t.throwsAsync(client.resolve4('www.example.org'), { code: 'ENOTFOUND' });
 });
 
-test('garbage by TCP ends that connection, and nobody else notices', async (t) => {
+test('garbage over TCP closes that connection and affects no other client', async (t) => {
   const { client, port } = await aClient(t);
   const socket = connect(port, '127.0.0.1');
   const ended = new Promise((resolve) => socket.on('close', resolve));
@@ -100,7 +100,7 @@ test('a second server on the same address is refused', async (t) => {
   );
 });
 
-test('without a server upstream other names do not exist, and a Service that leads there has no address', async (t) => {
+test('without an upstream server, external names do not exist, and a Service that points to one has no address', async (t) => {
   const resolver = resolverOf(recordsOf(), 'cluster.local');
   const { port } = await started(t, (message, overTcp) => resolver.reply(message, overTcp));
   const client = new Client({ timeout: deadlineFor(5_000), tries: 1 });

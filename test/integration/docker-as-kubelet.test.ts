@@ -48,7 +48,7 @@ check('a pod may have an environment of more than a megabyte', async (t, { k }) 
   t.true(Number(await k.ok('logs big')) > 1_200_000);
 });
 
-check('a memory limit that Docker can’t give is refused with what to do', async (t, { k }) => {
+check('a memory limit that Docker does not support is rejected with the fix', async (t, { k }) => {
   await k.apply(aPod('tiny', { container: { ...idle, resources: { limits: { memory: '4Mi' } } } }));
   const { state } = await waitingFor(k, 'tiny', 'CreateContainerError');
   t.regex(state.waiting.message, /below Docker's minimum of 6Mi: increase resources\.limits\.memory$/);
@@ -81,7 +81,7 @@ check(
   },
 );
 
-check('a liveness command that isn’t there kills nobody, and says what is wrong', async (t, { k }) => {
+check('a missing liveness command does not kill the container, and is reported', async (t, { k }) => {
   const livenessProbe = {
     exec: { command: ['/no/such/program'] },
     periodSeconds: 1,
@@ -98,7 +98,7 @@ check('a liveness command that isn’t there kills nobody, and says what is wron
   t.is((await firstOf(k, 'typo')).restartCount, 0);
 });
 
-check('a container whose child is killed for want of memory ends as a whole and restarts', async (t, { k }) => {
+check('a container whose child process is OOM-killed terminates as a whole and restarts', async (t, { k }) => {
   const script = 'sleep 2; dd if=/dev/zero of=/dev/null bs=60M count=1; exec sleep 1000';
   await k.apply(aPod('eater', { container: { ...sh(script), resources: { limits: { memory: '20Mi' } } } }));
   const { lastState } = await until(
@@ -109,7 +109,7 @@ check('a container whose child is killed for want of memory ends as a whole and 
   t.like(lastState.terminated, { reason: 'OOMKilled', exitCode: 137 });
 });
 
-check('the kernel knows what a pod asks for, and what its containers may use together', async (t, { k }) => {
+check("the pod's cgroup has its requests and the combined limits of its containers", async (t, { k }) => {
   const resources = { requests: { cpu: '500m' }, limits: { cpu: '1', memory: '32Mi' } };
   const containers = ['a', 'b'].map((name) => ({ name, ...idle, resources }));
   await k.apply(aPod('pair', { pod: { containers } }));
@@ -126,7 +126,7 @@ check('the kernel knows what a pod asks for, and what its containers may use tog
   );
 });
 
-check('a pod that asks for half a core gets its share beside a busy one that asks for nothing', async (t, { k }) => {
+check('a pod that requests half a core gets its share next to a busy pod without requests', async (t, { k }) => {
   // Both on one core, the first that this machine lets them have, however many there are.
   const core = "$(awk '/Cpus_allowed_list/ { print int($2) }' /proc/self/status)";
   const busy = sh(`exec taskset -c ${core} sh -c 'while :; do :; done'`);
@@ -152,7 +152,7 @@ check('a pod that asks for half a core gets its share beside a busy one that ask
   t.true(share > 0.8, `it had ${share} of what they all had`);
 });
 
-check('a container that its liveness probe gave up is unready before its grace is over', async (t, { k }) => {
+check('a container that fails its liveness probe is unready before its grace period ends', async (t, { k }) => {
   const script = "touch /tmp/ok; trap '' TERM; while :; do sleep 1; done";
   const probe = { exec: { command: ['test', '-f', '/tmp/ok'] }, periodSeconds: 1, timeoutSeconds: 20 };
   const livenessProbe = { ...probe, failureThreshold: 1, initialDelaySeconds: 2 };

@@ -23,7 +23,7 @@ const startsSeen = (k: KubectlSession, count: number): Promise<string> =>
 const foldersOf = ({ dataFolder }: TroupeProcess): string[] => readdirSync(path.join(dataFolder, 'claimed-volumes'));
 
 check(
-  `a StatefulSet's data is there after its pod was replaced and Troupe restarted, and goes with its claim${why ? ` (skipped: ${why})` : ''}`,
+  `a StatefulSet's data survives a pod replacement and a Troupe restart, and is deleted with its claim${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const troupe = await startTroupe(t, { runtime: 'docker' });
     const k = troupe.kubectl;
@@ -47,7 +47,7 @@ check(
   },
 );
 
-check('a volume that is retained stays when its claim goes, and with the state, until that is deleted', async (t) => {
+check("a retained volume outlives its claim, and remains until the cluster's state is deleted", async (t) => {
   const troupe = await startTroupe(t, { runtime: 'docker' });
   const k = troupe.kubectl;
   await k.apply(database);

@@ -41,7 +41,7 @@ const database = [
 ];
 
 check(
-  `a database is asked by its hook and by SIGTERM to close its files when the cluster goes down, and a copy of the folder takes nothing from it${why ? ` (skipped: ${why})` : ''}`,
+  `on down, a database gets its hook and SIGTERM to close its files, and a copy of the directory does not affect it${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const troupe = await startTroupe(t, { runtime: 'docker' });
     const k = troupe.kubectl;

@@ -44,7 +44,7 @@ const aGateway = (name: string, port: number, more: object = {}) => [
 ];
 
 check(
-  `further Gateways have addresses of the pool, and hear which program has their port${why ? ` (skipped: ${why})` : ''}`,
+  `further Gateways get addresses from the pool, and report which process holds their port${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const [http, https, wanted] = [await freePort(), await freePort(), await freePort()];
     const troupe = await startTroupe(t, {

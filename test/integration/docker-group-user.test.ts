@@ -82,7 +82,7 @@ const remembers = aPod('remembers', {
 });
 
 check(
-  `files of root, a group for volumes, parts of volumes and volumes in memory work without root, and nothing is left of them${why ? ` (skipped: ${why})` : ''}`,
+  `root-owned files, fsGroup, subPath and memory volumes work without root, and are cleaned up${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const { data, as } = await aUser(t);
     const troupe = await startTroupe(t, { data, runtime: 'docker', as });
@@ -131,7 +131,7 @@ check(
   },
 );
 
-check('an engine that the user may not use is there all the same, and the start says so', async (t) => {
+check('an engine that the user may not access is still detected, and the start reports it', async (t) => {
   const { data, as, socket } = await aUser(t, 0);
   const { code, output } = await new TroupeProcess({ data, runtime: 'docker', as }).ended();
   t.is(code, 1);

@@ -19,7 +19,7 @@ const hasFile = (file: string) => everySecond('test', '-f', file);
 const firstOf = async (k: KubectlSession, pod: string): Promise<any> =>
   (await k.get(`pod ${pod}`)).status.containerStatuses?.[0];
 
-check('commands of probes know the variables of the spec, and a doubled dollar is one', async (t, { k }) => {
+check('probe commands expand the variables of the spec, and $$ becomes $', async (t, { k }) => {
   const env = [{ name: 'DB_USER', value: 'app' }];
   const variable = { ...sh('touch /tmp/user-$DB_USER; sleep 3600'), env };
   const escaped = sh('echo 1 > /tmp/pid; sleep 3600');
@@ -52,7 +52,7 @@ check('a container starts when the postStart hook of the one before has ended', 
   t.is(status.phase, 'Succeeded');
 });
 
-check('a hook by HTTP has succeeded whatever the answer is', async (t, { k }) => {
+check('an HTTP hook succeeds regardless of the response', async (t, { k }) => {
   const lifecycle = { postStart: { httpGet: { path: '/warm-up', port: 8080 } } };
   // A hook can run before its own container listens, so an earlier container of the pod is the server.
   const untilListening = { exec: { command: ['sh', '-c', 'until test -e /tmp/listening; do sleep 0.1; done'] } };

@@ -13,7 +13,7 @@ const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;
 
 check(
-  `a cluster's containers are made, reached and removed at the engine that was named at its start${why ? ` (skipped: ${why})` : ''}`,
+  `a cluster's containers are created, reached and removed at the engine specified at its start${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const env = { DOCKER_HOST: `tcp://127.0.0.1:${await engineOverTcp(t)}` };
     const troupe = await startTroupe(t, { runtime: 'docker', as: { env } });

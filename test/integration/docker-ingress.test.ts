@@ -51,7 +51,7 @@ const route = {
 };
 
 check(
-  `an Ingress and a Gateway lead to their pods, also while they are replaced and after Troupe was killed${why ? ` (skipped: ${why})` : ''}`,
+  `an Ingress and a Gateway route to their pods, also during their replacement and after Troupe was killed${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-ingress-'));
     t.teardown(() => rmSync(folder, { recursive: true, force: true }));

@@ -142,7 +142,7 @@ check(
   },
 );
 
-check('devices of a plug-in show on the node, and a container has as many as it asks for', async (t) => {
+check("a plugin's devices appear on the node, and a container gets as many as it requests", async (t) => {
   const k = (await startTroupe(t, { runtime: 'docker' })).kubectl;
   await k.apply(registrar); // A device plug-in's pod names a folder beside it.
   await k.ok('wait --for=condition=Ready pod/registrar --timeout=60s');

@@ -77,7 +77,7 @@ check('a crash loop backs off: Error, restarts, CrashLoopBackOff with the time t
   );
 });
 
-check('an image that is nowhere: ErrImagePull, then ImagePullBackOff; a mended image starts', async (t, { k }) => {
+check('a missing image: ErrImagePull, then ImagePullBackOff; a corrected image starts', async (t, { k }) => {
   await k.apply(aPod('p', { ...idle, image: '127.0.0.1:1/nothing/here:1' }));
   const first = await until(
     () => firstOf(k, 'p'),
@@ -225,7 +225,7 @@ check('env: plain, expanded, from config maps and secrets, and of the pod itself
 
 const memoryLimit = 'cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes';
 
-check('a pod can be given more as a whole, and its containers without a limit have it at once', async (t, { k }) => {
+check('a pod-level resize applies immediately to containers without a limit', async (t, { k }) => {
   const whole = (memory: string) => ({ limits: { memory }, requests: { memory } });
   await running(k, aPod('p', { ...idle, pod: { resources: whole('64Mi') } }));
   await k.ok(`patch pod p --subresource resize -p ${JSON.stringify({ spec: { resources: whole('96Mi') } })}`);
@@ -399,7 +399,7 @@ check(
   },
 );
 
-check('restartPolicy decides: Never ends Succeeded or Failed, OnFailure goes on until it works', async (t, { k }) => {
+check('restartPolicy decides: Never ends Succeeded or Failed, OnFailure continues until it works', async (t, { k }) => {
   const scratch = { volumes: [{ name: 'v', emptyDir: {} }] };
   const mount = { volumeMounts: [{ name: 'v', mountPath: '/v' }] };
   await k.apply(
@@ -518,7 +518,7 @@ check(
   },
 );
 
-check('what a pod may have in all bounds its containers that have no limit of their own', async (t, { k }) => {
+check('pod-level limits apply to containers without their own limits', async (t, { k }) => {
   const resources = { requests: { memory: '16Mi', cpu: '100m' }, limits: { memory: '32Mi', cpu: '500m' } };
   await running(k, aPod('p', { ...idle, pod: { resources } }));
   const id = (await firstOf(k, 'p')).containerID.replace('docker://', '');
@@ -526,7 +526,7 @@ check('what a pod may have in all bounds its containers that have no limit of th
   t.deepEqual([memory, quota], [32 * 1_048_576, 50_000]);
 });
 
-check('with its own token a pod does in the API what its account may', async (t, { k, namespace, troupe }) => {
+check("a pod's token has the API permissions of its service account", async (t, { k, namespace, troupe }) => {
   await running(k, aPod('p', idle));
   const token = await k.ok('exec p -- cat /var/run/secrets/kubernetes.io/serviceaccount/token');
   const headers = { authorization: `Bearer ${token}` };
@@ -538,7 +538,7 @@ check('with its own token a pod does in the API what its account may', async (t,
   t.deepEqual([answer.status, answer.body.metadata?.name], [200, 'p'], JSON.stringify(answer.body));
 });
 
-check('the whole machine may be mounted, and a pod that asks for disk finds a place', async (t, { k }) => {
+check("the host's root can be mounted, and a pod that requests disk space is scheduled", async (t, { k }) => {
   const resources = { requests: { 'ephemeral-storage': '5Mi' }, limits: { 'ephemeral-storage': '50Mi' } };
   const container = { resources, volumeMounts: [{ name: 'machine', mountPath: '/host', readOnly: true }] };
   const pod = { volumes: [{ name: 'machine', hostPath: { path: '/' } }] };
@@ -546,7 +546,7 @@ check('the whole machine may be mounted, and a pod that asks for disk finds a pl
   t.is(await k.ok('exec p -- cat /host/etc/hostname'), readFileSync('/etc/hostname', 'utf8'));
 });
 
-check('a debugger sees the processes of the container that it is sent to', async (t, { k }) => {
+check('a debug container sees the processes of its target container', async (t, { k }) => {
   await running(k, aPod('p', idle));
   const image = (await k.get('pod p')).spec.containers[0].image;
   await k.ok(`debug p --image=${image} --target=main --container=eye -- ps`);

@@ -174,7 +174,7 @@ check('exec -it is a terminal: it has a size, follows its changes, and ^C interr
   t.regex(stdout, /command terminated with exit code 5/);
 });
 
-check('Ctrl-P reaches the program in a terminal at once, though it is Docker’s own key', async (t, { k }) => {
+check("Ctrl-P reaches the process in a terminal immediately, although it is Docker's detach key", async (t, { k }) => {
   await running(k, aPod('p', idle));
   const program = 'stty raw -echo; echo go; printf "key %s;" $(head -c1 | od -An -tx1)';
   const shell = onTerminal(k, `exec -it p -- sh -c '${program}'`, { rows: 33, columns: 101 });
@@ -216,7 +216,7 @@ check('run --rm -i starts a pod, talks to it, and removes it', async (t, { k }) 
   t.regex(await k.fails('get pod once'), /NotFound/);
 });
 
-check('what a debugger says is seen, however soon it ends', async (t, { k }) => {
+check('the output of a debug container is shown, however soon it exits', async (t, { k }) => {
   await running(k, aPod('target', sh('exec sleep 100')));
   for (let round = 0; round < 6; round++) {
     const { stdout } = await k.run(`debug target --image=${TEST_IMAGE} --profile=general -i -- echo seen`);
@@ -224,7 +224,7 @@ check('what a debugger says is seen, however soon it ends', async (t, { k }) => 
   }
 });
 
-check('cp copies files and folders in and out, byte for byte', async (t, { k, troupe }) => {
+check('cp copies files and directories in and out, byte for byte', async (t, { k, troupe }) => {
   await running(k, aPod('p', idle));
   const folder = path.join(troupe.dataFolder, 'cp');
   mkdirSync(path.join(folder, 'in', 'sub'), { recursive: true });
@@ -274,7 +274,7 @@ check('port-forward to a port where nobody listens says so and keeps forwarding'
   await forward.stop();
 });
 
-check('postStart runs before a pod is ready, and preStop before its container is told to end', async (t, { k }) => {
+check('postStart runs before a pod is ready, and preStop before its container is signalled', async (t, { k }) => {
   const lifecycle = {
     postStart: { exec: { command: ['sh', '-c', 'echo started > /tmp/hook'] } },
     preStop: { exec: { command: ['sh', '-c', 'echo stopping > /proc/1/fd/1; sleep 0.3'] } },

@@ -16,7 +16,7 @@ interface Failed {
   readonly stderr: string;
 }
 
-test('where no cluster runs, the doctor says so in a line', async (t) => {
+test('without a running cluster, doctor reports that in one line', async (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-doctor-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const { code, stderr } = await t.throwsAsync<Error & Failed>(runTroupe(['doctor', '--data', folder]));
@@ -24,7 +24,7 @@ test('where no cluster runs, the doctor says so in a line', async (t) => {
   t.regex(stderr, /^troupe: no cluster is running in .*; start one with: .*\n$/);
 });
 
-check('what is open is bad and fails the command; once it is mended, the command succeeds', async (t) => {
+check('an insecure setting fails the command; once it is fixed, the command succeeds', async (t) => {
   const open = await startTroupe(undefined, { flags: ['--authorization-mode', 'AlwaysAllow'] });
   const data = open.dataFolder;
   t.teardown(() => rmSync(data, { recursive: true, force: true }));

@@ -60,7 +60,7 @@ async function untilReserved(api: RawApi, file: string): Promise<void> {
   }
 }
 
-check('on a full disk everything acknowledged survives, and deletions go on and make room', async (t) => {
+check('on a full disk all acknowledged writes survive, and deletions succeed and free space', async (t) => {
   t.timeout(deadlineFor(180_000));
   const disk = aDisk(t, 500);
   const data = path.join(disk, 'data');

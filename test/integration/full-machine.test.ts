@@ -58,7 +58,7 @@ class LaterClock extends SystemClock {
 }
 
 asRoot(
-  `a disk full of pulled images empties itself; where a pod fills it, that pod goes and nobody else${whyNot}`,
+  `a disk full of pulled images is cleaned up; if a pod fills it, only that pod is evicted${whyNot}`,
   async (t) => {
     const disk = mkdtempSync('/var/tmp/full-');
     const image = `${disk}.img`;

@@ -36,7 +36,7 @@ async function aServer(t: ExecutionContext): Promise<{ server: HttpsServer; port
   return { server, port };
 }
 
-test('requests of HTTP/2 and HTTP/1.1 that are under way are answered, and then the server is gone', async (t) => {
+test('in-flight HTTP/2 and HTTP/1.1 requests complete before the server stops', async (t) => {
   const { server, port } = await aServer(t);
   const url = `https://127.0.0.1:${port}`;
   const session = connect(url, { rejectUnauthorized: false });
@@ -67,7 +67,7 @@ test('requests of HTTP/2 and HTTP/1.1 that are under way are answered, and then 
   await t.throwsAsync(once(connect(url, { rejectUnauthorized: false }), 'connect'), { code: 'ECONNREFUSED' });
 });
 
-test('an answer without an end does not hold a server that stops', async (t) => {
+test('an endless response does not keep a server from stopping', async (t) => {
   const { server, port } = await aServer(t);
   const session = connect(`https://127.0.0.1:${port}`, { rejectUnauthorized: false });
   session.on('error', () => {});

@@ -36,7 +36,7 @@ async function asBearer({ k, troupe }: ClusterTestContext) {
   return { own, ask };
 }
 
-check('a token that the cluster did not sign as it is, or not for itself, is nobody’s', async (t, place) => {
+check('a token that is altered, foreign or for another audience does not authenticate', async (t, place) => {
   const { own, ask } = await asBearer(place);
   const [header = '', body = '', signature = ''] = own.split('.');
   const mallory = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
@@ -63,7 +63,7 @@ check('a token that the cluster did not sign as it is, or not for itself, is nob
   t.deepEqual(await ask('POST', WHO, {}), { status: 401, said: 'Unauthorized' }, 'of an account that is gone');
 });
 
-withOwnKey('a token that has ended, or has not begun, is nobody’s', async (t, place) => {
+withOwnKey('a token that has expired or is not yet valid does not authenticate', async (t, place) => {
   const { own, ask } = await asBearer(place);
   const [header = '', body = ''] = own.split('.');
   const claims = decoded(body);
@@ -83,7 +83,7 @@ withOwnKey('a token that has ended, or has not begun, is nobody’s', async (t, 
   t.deepEqual(await ask('POST', WHO, {}), known);
 });
 
-check('headers of a front proxy say nothing without its certificate', async (t, { troupe }) => {
+check('front proxy headers are ignored without its certificate', async (t, { troupe }) => {
   const api = rawApi(troupe.kubeconfig);
   const headers = { 'x-remote-user': 'kubernetes-admin', 'x-remote-group': 'system:masters' };
   const secrets = '/api/v1/namespaces/kube-system/secrets';
@@ -93,7 +93,7 @@ check('headers of a front proxy say nothing without its certificate', async (t, 
   t.is(known.body.status.userInfo.username, 'kubernetes-admin', 'whoever has a certificate stays who he is');
 });
 
-check('an account that may write roles and bindings gives itself nothing that it has not', async (t, place) => {
+check('an account that may write roles and bindings cannot escalate its permissions', async (t, place) => {
   const { k, namespace } = place;
   const { ask } = await asBearer(place);
   await k.ok(
@@ -130,7 +130,7 @@ check('an account that may write roles and bindings gives itself nothing that it
   t.is((await ask('POST', `${where}/rolebindings`, held)).status, 201, 'what it has it may give');
 });
 
-check('a policy that costs too much refuses its write, and other writes pass it meanwhile', async (t, place) => {
+check('a policy that exceeds its cost limit denies its write, and does not delay other writes', async (t, place) => {
   const { k, namespace, troupe } = place;
   const list = 'object.data.list.split(",")';
   const endless = `${list}.all(a, ${list}.all(b, ${list}.all(c, a + b + c != "!")))`;

@@ -93,7 +93,7 @@ test('a client that cancels a thousand watches at once keeps its session', async
   t.false(session.destroyed);
 });
 
-test('a client that does nothing but cancel loses its session, and nobody else does', async (t) => {
+test('a client that only cancels streams loses its session, and other clients keep theirs', async (t) => {
   const { controlPlane } = await startStage();
   const { admin, ...tls } = await tlsFiles();
   const sessionPatience = { streamResetBurst: 100, streamResetRate: 1, maxSessionRejectedStreams: 100 };
@@ -119,7 +119,7 @@ async function firstLine(watch: ClientHttp2Stream): Promise<string> {
   return line;
 }
 
-test('headers and URLs may be long, and too long ones are told so', async (t) => {
+test('long headers and URLs are accepted, and oversized ones get an error', async (t) => {
   const { session, socket } = await aServer(t);
   const long = `${PATH}?labelSelector=${'a%21%3Db%2C'.repeat(4_000)}c`;
   const [headers] = (await once(get(session(), long), 'response')) as [{ ':status': number }];
@@ -148,7 +148,7 @@ async function said(socket: TLSSocket, request: string): Promise<string> {
 }
 
 test.serial(
-  'ten thousand connections that say nothing, half a request, or good-bye too early leave room for others',
+  'ten thousand connections that stay silent, send half a request or close early leave room for others',
   async (t) => {
     const { port, session } = await aServer(t);
     const before = process.memoryUsage().rss;
@@ -167,7 +167,7 @@ test.serial(
   },
 );
 
-test('who sends a header or a body piece by piece is told that time is up, while others are answered', async (t) => {
+test('a client that trickles a header or body times out, while others are served', async (t) => {
   const { controlPlane } = await startStage();
   const { admin, ...tls } = await tlsFiles();
   const patience = { headersTimeout: 300, requestTimeout: 600, connectionsCheckingInterval: 50 };
@@ -197,7 +197,7 @@ test('who sends a header or a body piece by piece is told that time is up, while
   t.is(await text(get(quick, '/livez')), 'ok');
 });
 
-test('a body that does not end has its time, one that ends has none', async (t) => {
+test('an unfinished body times out, and a finished one has no deadline', async (t) => {
   const late: object[] = [];
   const bodies = new OverdueBodies<object>((source) => late.push(source), 5);
   const slow = {};
@@ -209,7 +209,7 @@ test('a body that does not end has its time, one that ends has none', async (t) 
   t.is(late.length, 1);
 });
 
-test('who asks for a tunnel, without a path, is refused like anybody else', async (t) => {
+test('a tunnel request without a path is rejected like any other request', async (t) => {
   const { session } = await aServer(t);
   const tunnel = session().request({ ':method': 'CONNECT', ':authority': 'x:1' });
   const [headers] = await once(tunnel, 'response');

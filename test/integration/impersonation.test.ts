@@ -4,7 +4,7 @@ import { onCluster } from '../harness/on-cluster.js';
 const check = await onCluster();
 
 check(
-  'an account with constrained rights reads as bob what they name, and nothing else',
+  'an account with constrained impersonation reads as bob only what its rules name',
   async (t, { k, namespace, troupe }) => {
     const rules = [
       {

@@ -35,7 +35,7 @@ proxyTest('no spelling of a guarded path is served by the open rule', async (t) 
     t.is(await status(path), 200, path);
 });
 
-proxyTest('an open path below a guarded root is no way to the guarded paths', async (t) => {
+proxyTest('an open path below a guarded root gives no access to the guarded paths', async (t) => {
   const { status, ask } = await serveSite(t, {
     ingresses: [{ annotations: guard }, { path: '/Public' }, { path: '/health', pathType: 'Exact' }],
   });

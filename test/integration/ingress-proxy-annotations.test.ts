@@ -53,7 +53,7 @@ const cases: Readonly<Record<string, Case>> = {
 };
 
 function run(program: string): void {
-  test('annotations of ingress-nginx do over HTTP what they say', async (t) => {
+  test('ingress-nginx annotations have their documented effect on HTTP requests', async (t) => {
     const stand = await IngressProxyFixture.open(program);
     t.teardown(() => stand.close());
     const endsOf = async (name: string): Promise<EndpointSliceItem> => {

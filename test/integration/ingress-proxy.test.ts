@@ -84,7 +84,7 @@ function run(program: string): void {
   });
   test.after.always(() => stand?.close());
 
-  test.serial('hosts and paths lead where the table says', async (t) => {
+  test.serial('hosts and paths are routed as the table specifies', async (t) => {
     const exact = { path: { kind: 'exact', value: '/foo' } } as const;
     const hosts = [
       host('a.example', rule('r1', '/foo', 'b', exact), rule('r2', '/foo/bar', 'b'), rule('r3', '/', 'a')),
@@ -119,7 +119,7 @@ function run(program: string): void {
     t.is(seen.url, '/x/../foo');
   });
 
-  test.serial('what a client claims to be is replaced', async (t) => {
+  test.serial('forwarding headers sent by a client are replaced', async (t) => {
     const claims = {
       'x-forwarded-for': '10.1.2.3',
       'x-real-ip': '10.1.2.3',
@@ -139,7 +139,7 @@ function run(program: string): void {
     t.deepEqual([headers.forwarded, headers.x_forwarded_for], [undefined, undefined]);
   });
 
-  test.serial('texts of users stay texts, and those that could be more are left out', async (t) => {
+  test.serial('user input stays data, and values that could inject configuration are omitted', async (t) => {
     const paths = ['/q"\'`$HOME${HOME}', '/;show', '/%[src]%%', '/back\\slash', '/{}', "/'a'"];
     const exact = (value: string, index: number) => rule(`r${index}`, '/', 'b', { path: { kind: 'exact', value } });
     const bad = [
@@ -175,7 +175,7 @@ function run(program: string): void {
     ]);
   });
 
-  test.serial('a new Service and shares between two need no reload', async (t) => {
+  test.serial('a new Service and a traffic split between two need no reload', async (t) => {
     const [c, d] = [await stand.end('c'), await stand.end('d')];
     const hostOf = (...targets: WeightedTarget[]) =>
       host('a.example', rule('r1', '/', 'c', { action: { kind: 'forward', targets } }), rule('r2', '/d', 'd'));
@@ -231,7 +231,7 @@ function run(program: string): void {
     },
   );
 
-  test.serial('a certificate of a host is shown before one of more names, whatever their keys', async (t) => {
+  test.serial("a host's own certificate is preferred to one for more names, regardless of key type", async (t) => {
     const hosts = ['rsa.example', 'rsa.localhost', 'x.example'].map((name) => host(name, rule(name, '/', 'a')));
     const names: ServerName[] = [
       { name: '*.example', labels: 'one', mode: 'http', certificates: ['wide'] },
@@ -248,7 +248,7 @@ function run(program: string): void {
     );
   });
 
-  test.serial('a certificate that HAProxy refuses is left out, and the others come and go', async (t) => {
+  test.serial('a certificate that HAProxy rejects is omitted, and the others can be added and removed', async (t) => {
     const hosts = ['weak.example', 'b.example'].map((name) => host(name, rule(name, '/', 'a')));
     const weak: ServerName = { name: 'weak.example', mode: 'http', certificates: ['weak'] };
     const seen = async (name: string) => (await stand.ask({ host: name, isTls: true })).certificate;
@@ -295,7 +295,7 @@ function run(program: string): void {
     upgraded.end();
   });
 
-  test.serial('rules may ask for more than a path, and change what they forward', async (t) => {
+  test.serial('rules can match on more than the path, and modify the forwarded request', async (t) => {
     const value = 'a "b" ; # %[src] \\ $HOME {x}';
     const token = { name: 'x-token', kind: 'exact', value } as const;
     const filters = {
@@ -349,7 +349,7 @@ function run(program: string): void {
     t.is(await locationOf('/safe/x?y=1'), `https://a.example:${stand.ports.https}/safe/x?y=1`);
   });
 
-  test.serial('who may ask, how often and from which page is decided before a pod hears of it', async (t) => {
+  test.serial('access, rate limits and origins are checked before a request reaches a pod', async (t) => {
     const users = { realm: 'the "shop"', users: [{ name: 'ann', hash: ANNS_HASH }] };
     const cors = {
       origins: ['https://*.shop.example', 'http://one.example'],
@@ -402,7 +402,7 @@ function run(program: string): void {
   });
 
   test.serial(
-    'shares go where their weights say, a client keeps its pod by its cookie, and ends may speak TLS',
+    'traffic is split by weight, a cookie keeps a client on its pod, and endpoints can use TLS',
     async (t) => {
       const forward = (...targets: WeightedTarget[]) => ({ action: { kind: 'forward', targets } }) as const;
       const none = { weight: 0, pool: 'b' };
@@ -446,7 +446,7 @@ function run(program: string): void {
   );
 
   test.serial(
-    'a connection goes to its pod as it is where the pod has the certificate, beside hosts whose TLS ends here',
+    'TLS is passed through to pods that have the certificate, next to hosts whose TLS is terminated',
     async (t) => {
       const secured = await stand.end('secured', true);
       const table = tableOf({
@@ -480,7 +480,7 @@ function run(program: string): void {
     },
   );
 
-  test.serial('where all names are passed on, others are refused, and connections are drawn by weight', async (t) => {
+  test.serial('on a passthrough-only port, other names are rejected and connections are split by weight', async (t) => {
     const [one, two] = [await stand.end('one', true), await stand.end('two', true)];
     const targets = [
       { weight: 3, pool: 'one' },
@@ -557,7 +557,7 @@ function run(program: string): void {
   );
 
   test.serial(
-    'who is invited to show a certificate gets in with any, but opens no name that demands one',
+    'where a client certificate is optional any is admitted, but not to a host that requires one',
     async (t) => {
       const [known, stranger] = [certificateFor('known'), certificateFor('stranger')];
       const certificates = { c1: certificateFor('*.example') };
@@ -590,7 +590,7 @@ function run(program: string): void {
     },
   );
 
-  test.serial('pods are believed by their certificates, and see that of the edge', async (t) => {
+  test.serial("backend certificates are verified, and pods see the proxy's client certificate", async (t) => {
     const [pod, own] = [certificateFor('pod.example'), certificateFor('edge')];
     const server = https.createServer({ cert: pod.chain, key: pod.key, requestCert: true, rejectUnauthorized: false });
     server.on('request', (request, response) =>
@@ -651,7 +651,7 @@ function run(program: string): void {
     }
   });
 
-  test.serial('another agent finds it again and changes nothing', async (t) => {
+  test.serial('a new agent adopts the running proxy and changes nothing', async (t) => {
     const table = tableOf({ hosts: [host('a.example', rule('r1', '/', 'a'))], ends: { a: [a!] } });
     await stand.serve(table);
     const other = IngressProxyFixture.driverIn(stand.folder, program);
@@ -659,7 +659,7 @@ function run(program: string): void {
     other.stop();
   });
 
-  test.serial('a port that somebody has is named with its holder, and a free one is not', async (t) => {
+  test.serial('a port in use is reported with its owner, and a free one is not', async (t) => {
     const [taken, ...rest] = await findUnavailableAddresses([`127.0.0.1:${a!.port}`, `127.0.0.1:${await freePort()}`]);
     t.deepEqual([taken?.place, rest.length], [`127.0.0.1:${a!.port}`, 0]);
     t.true(taken?.why.endsWith(`(process ${process.pid})`), taken?.why);
@@ -667,7 +667,7 @@ function run(program: string): void {
     t.regex(ours?.why ?? '', /^the port is in use by another cluster's ingress proxy \(process \d+\)/);
   });
 
-  test.serial('rules that make no sense are left out, and the others serve', async (t) => {
+  test.serial('invalid rules are omitted, and the others are served', async (t) => {
     const broken = ['/(', '/['].map((value, i) => rule(`r${i + 4}`, '/', 'b', { path: { kind: 'regex', value } }));
     const rules = [
       ...broken,

@@ -110,7 +110,7 @@ if (isLong)
     await runsACluster(t, new User(t, path.join(fromGit!, '..', '.bin', 'troupe'), nobody));
   });
 
-check('the package has what runs, and says of everything else that it needs a checkout', async (t) => {
+check('the package contains what is needed to run, and other commands report that they need a checkout', async (t) => {
   const folder = path.join(installed, 'project', 'node_modules', 'troupe');
   t.deepEqual(
     filesIn(folder).filter((name) => /\.ts$|\.test\.|\.map$|(^|\/)(test|bench)(\/|$)/.test(name)),

@@ -30,7 +30,7 @@ function aCluster(t: ExecutionContext): FleetDirectory {
   return folder;
 }
 
-test("facts are taken from a server that has a certificate of the token's authority, and not from one that only repeats them", async (t) => {
+test("join trusts a server whose certificate is from the token's CA, and not one that only repeats its data", async (t) => {
   const [ours, other] = [aCluster(t), aCluster(t)];
   const authorityPem = ours.secret('ca');
   const doorWith = async (folder: FleetDirectory) => {

@@ -28,7 +28,7 @@ check('roles and bindings are made, shown and described', async (t, { k, namespa
 });
 
 check(
-  'auth reconcile adds what is missing, and makes a binding anew whose role has changed',
+  'auth reconcile adds what is missing, and recreates a binding whose role has changed',
   async (t, { k, troupe, namespace }) => {
     const file = path.join(troupe.dataFolder, 'rbac.yaml');
     const group = 'rbac.authorization.k8s.io';
@@ -50,7 +50,7 @@ check(
   },
 );
 
-check('the default roles are there, with the rules of their parts', async (t, { k }) => {
+check('the default roles exist, with their aggregated rules', async (t, { k }) => {
   const names = await until(
     () => k.ok('get clusterroles -o name'),
     (list) => list.includes('/view\n'),
@@ -60,7 +60,7 @@ check('the default roles are there, with the rules of their parts', async (t, { 
   t.regex(await k.ok('get apiservices'), /^v1.apps +Local +True +\d+/m);
 });
 
-check('auth can-i --list tells of everything', async (t, { k }) => {
+check('auth can-i --list lists all permissions', async (t, { k }) => {
   t.regex(await k.ok('auth can-i --list'), /^\*\.\* +\[\] +\[\] +\[\*\]$/m);
 });
 

@@ -82,7 +82,7 @@ check('another server’s objects are created, listed, watched and deleted like 
 });
 
 check(
-  'an API whose server is away is refused and said to be, and only namespaces that go wait for it',
+  'an API whose server is unavailable is rejected and reported, and only terminating namespaces wait for it',
   async (t, { k, namespace }) => {
     const server = await OtherApiServer.start(k, 'wardle', [VERSION], flunders());
     t.teardown(() => server.stop());
@@ -101,7 +101,7 @@ check(
 );
 
 check(
-  'the APIService of metrics-server is taken before its server is there, and kubectl top goes on',
+  'the APIService of metrics-server is accepted before its server exists, and kubectl top keeps working',
   async (t, { k }) => {
     const name = 'v1beta1.metrics.k8s.io';
     const service = { name: 'metrics-server', namespace: 'kube-system', port: 443 };

@@ -41,7 +41,7 @@ check(
   },
 );
 
-check('who applies another value than another manager owns is refused, unless by force', async (t, { k }) => {
+check("applying a different value to another manager's field is a conflict, unless forced", async (t, { k }) => {
   await applied(k, aDeployment('owned', { replicas: 0 }), '--field-manager=one');
   const other = {
     apiVersion: 'apps/v1',
@@ -71,7 +71,7 @@ check('what was applied on the client’s side is taken over without a conflict'
 });
 
 check(
-  'the status is applied by itself, and a missing manager or a version that has passed is refused',
+  'status is applied separately, and a missing manager or a stale resourceVersion is rejected',
   async (t, place) => {
     const { k, troupe } = place;
     await applied(k, aDeployment('parts', { replicas: 0 }));
@@ -95,7 +95,7 @@ check(
   },
 );
 
-check('every write is on the list: of users, controllers and nodes, each by its name', async (t, { k }) => {
+check('managedFields records the writes of users, controllers and nodes, each by name', async (t, { k }) => {
   await k.ok('create deployment seen --image=example.test/app:1');
   await k.ok('rollout status deploy/seen --timeout=60s');
   const managers = await managersOf(k, 'deploy/seen');

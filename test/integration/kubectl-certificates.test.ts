@@ -9,7 +9,7 @@ import { rawApi } from '../harness/raw-api.js';
 
 const check = await onCluster();
 
-check('whoever got a certificate may do what the roles of its groups allow', async (t, { k, namespace, troupe }) => {
+check('the holder of an issued certificate has the permissions of its groups', async (t, { k, namespace, troupe }) => {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const request = makeSigningRequest({ commonName: 'anna', organizations: ['dev'] }, privateKey);
   const spec = { request: Buffer.from(request).toString('base64'), usages: ['client auth'] };

@@ -19,7 +19,7 @@ const aDatabase = (claim: string) =>
   });
 
 check(
-  'a claim that names no class gets a volume on the node of its first pod, and both go together',
+  'a claim without a class gets a volume on the node of its first pod, and both are deleted together',
   async (t, { k }) => {
     t.regex(await k.ok('get sc'), /standard \(default\) +troupe.dev\/folder +Delete +WaitForFirstConsumer +false/);
     await k.apply(aClaim('data'));
@@ -49,7 +49,7 @@ check(
   },
 );
 
-check('what a folder on one disk can not be is refused with the reason, at the claim', async (t, { k }) => {
+check('a claim that a local directory cannot satisfy is rejected, with the reason on the claim', async (t, { k }) => {
   await k.apply(aClaim('shared', { accessModes: ['ReadWriteMany'] }), aDatabase('shared'));
   const described = await until(
     () => k.ok('describe pvc shared'),

@@ -21,7 +21,7 @@ check('api-resources and api-versions list what is served', async (t, { k }) => 
     t.true(versions.includes(version), version);
 });
 
-check('explain tells of kinds and fields, and --recursive of the whole tree', async (t, { k }) => {
+check('explain describes kinds and fields, and --recursive the whole tree', async (t, { k }) => {
   const pod = await k.ok('explain pods');
   t.regex(pod, /^KIND: +Pod\nVERSION: +v1\n\nDESCRIPTION:\n/);
   t.regex(pod, /^ {2}spec\t<PodSpec>$/m);
@@ -112,7 +112,7 @@ check('a NoSchedule taint keeps pods away, a NoExecute taint sends them away, to
   t.is((await k.get('node node-1')).spec.taints, undefined);
 });
 
-check('requests are never promised beyond what a node has, and describe node adds them up', async (t, { k }) => {
+check("requests never exceed a node's capacity, and describe node adds them up", async (t, { k }) => {
   const { allocatable } = (await k.get('node node-1')).status;
   const requests = { cpu: `${Math.floor(Number(allocatable.cpu) * 600)}m` };
   await k.apply(aDeployment('big', { replicas: 4, container: { resources: { requests } } }));

@@ -88,7 +88,7 @@ onTroupe('kubectl applies a definition, waits for it, and uses its objects at on
 });
 
 onTroupe(
-  'a namespace takes its custom objects along, and an owner what it owns',
+  'custom objects are deleted with their namespace and with their owner',
   async (t, { k, troupe, namespace }) => {
     await k.apply(definition('Seal', 'Namespaced'));
     await k.ok('wait --for condition=established --timeout=30s crd/seals.papers.example.com');
@@ -117,7 +117,7 @@ onTroupe(
   },
 );
 
-onTroupe('patterns that escape an underscore, as Go allows, are taken and hold', async (t, { k }) => {
+onTroupe('patterns that escape an underscore, as Go allows, are accepted and enforced', async (t, { k }) => {
   const properties = { key: { type: 'string', pattern: '^[a-z\\_]+$' }, other: { type: 'string', pattern: '^a\\_b$' } };
   const versions = [
     { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', properties } } },

@@ -5,7 +5,7 @@ import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });
 
-check('a drain waits for a disruption budget, and goes on when it allows', async (t, { k }) => {
+check('a drain waits for a disruption budget, and continues when it allows', async (t, { k }) => {
   await k.apply(aDeployment('web', { replicas: 2 }));
   await k.ok('rollout status deploy/web --timeout=30s');
   t.is(await k.ok('create pdb web --selector=app=web --min-available=2'), 'poddisruptionbudget.policy/web created\n');
@@ -28,7 +28,7 @@ check('a drain waits for a disruption budget, and goes on when it allows', async
   await k.ok(`delete pdb/web deploy/web --timeout=30s`);
 });
 
-check('a pod of high priority makes a less important one leave, which is told why', async (t, { k, namespace }) => {
+check('a high-priority pod preempts a less important one, which records the reason', async (t, { k, namespace }) => {
   const { allocatable } = (await k.get('node node-1')).status;
   const cpu = `${Math.floor(Number.parseInt(allocatable.cpu, 10) * 600)}m`;
   const resources = { requests: { cpu } };

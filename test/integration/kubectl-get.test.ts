@@ -85,7 +85,7 @@ check(
   },
 );
 
-check('get of what is not there fails in the words that scripts look for', async (t, { k, namespace }) => {
+check('get of a missing object fails with the message that scripts look for', async (t, { k, namespace }) => {
   t.is(await k.fails('get pod nobody'), 'Error from server (NotFound): pods "nobody" not found\n');
   t.regex(await k.fails('get spaceships'), /^error: the server doesn't have a resource type "spaceships"\n/);
   const { stderr, code } = await k.run('get pods');

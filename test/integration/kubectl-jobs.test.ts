@@ -12,7 +12,7 @@ const aJob = (name: string, spec: object = {}) => ({
   spec: { template, ...spec },
 });
 
-check('a CronJob makes a Job at its time, and another when a user asks for it', async (t, { k }) => {
+check('a CronJob creates a Job on schedule, and another on request', async (t, { k }) => {
   // The name of a Job has the minute, so there is one in each, however short the delay.
   const spec = { schedule: '@every 1s', jobTemplate: { spec: { template } } };
   await k.apply({ apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'tick' }, spec });
@@ -29,7 +29,7 @@ check('a CronJob makes a Job at its time, and another when a user asks for it', 
   await k.ok('wait job/now --for=condition=Complete --timeout=30s');
 });
 
-check('a finished Job goes with its pods when its time is over', async (t, { k }) => {
+check('a finished Job is deleted with its pods when its TTL expires', async (t, { k }) => {
   // The watch starts first, because the Job may be gone before a later kubectl could see it complete.
   const watch = k.start('get jobs -w -v=6');
   t.teardown(() => watch.stop());

@@ -5,7 +5,7 @@ import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });
 
-check('of what many create at once, a quota lets in as much as it has room for', async (t, { k }) => {
+check('of many concurrent creates, a quota admits exactly as many as fit', async (t, { k }) => {
   await until(
     () => k.run('get cm kube-root-ca.crt'),
     ({ code }) => code === 0,
@@ -33,7 +33,7 @@ check('of what many create at once, a quota lets in as much as it has room for',
   await k.ok('create cm new');
 });
 
-check('containers are fitted into a range, and a Deployment says which quota stops it', async (t, { k }) => {
+check('a LimitRange applies to containers, and a Deployment reports which quota blocks it', async (t, { k }) => {
   await k.apply({
     apiVersion: 'v1',
     kind: 'LimitRange',

@@ -45,7 +45,7 @@ check('pods run, and the small client works, without a role for either', async (
 });
 
 check(
-  'whoever may view may use kubectl top, also beside the role that metrics-server brings',
+  'a user with the view role can use kubectl top, also next to the role of metrics-server',
   async (t, { k, namespace }) => {
     await k.apply(aPod('web'));
     await k.ok(`create rolebinding viewer --clusterrole=view --user=ann`);

@@ -156,7 +156,7 @@ check('rollout restart replaces every pod and keeps the template otherwise', asy
   t.regex(annotations['kubectl.kubernetes.io/restartedAt'], /^\d{4}-/);
 });
 
-check('Recreate ends all old pods before it starts a new one', async (t, { k }) => {
+check('Recreate terminates all old pods before it starts a new one', async (t, { k }) => {
   await rolledOut(k, aDeployment('web', { replicas: 3, spec: { strategy: { type: 'Recreate' } } }));
   const watch = k.start([
     'get',

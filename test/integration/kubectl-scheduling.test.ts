@@ -11,7 +11,7 @@ const explain = async (kubeconfig: string, ...args: string[]): Promise<string> =
 
 const isTold = (pod: any) => pod.status.conditions?.some(({ type }: any) => type === 'PodScheduled') === true;
 
-check('a pod that nothing fits says so within a second, and the nodes per reason add up to all', async (t, { k }) => {
+check('an unschedulable pod is reported within a second, and the node counts per reason add up', async (t, { k }) => {
   await k.ok('taint node node-1 dedicated=gpu:NoSchedule');
   await k.ok('cordon node-2');
   try {
@@ -37,7 +37,7 @@ check('a pod that nothing fits says so within a second, and the nodes per reason
   }
 });
 
-check('explain-placement tells of a pod that runs and of one that waits', async (t, { k, namespace, troupe }) => {
+check('explain-placement explains a running pod and a pending one', async (t, { k, namespace, troupe }) => {
   await k.apply(aPod('web', { container: { resources: { requests: { cpu: '100m' } } } }));
   await k.apply(aPod('lost', { pod: { nodeSelector: { disk: 'ssd' } } }));
   await k.ok('wait --for=condition=Ready pod/web --timeout=30s');
@@ -58,7 +58,7 @@ check('explain-placement tells of a pod that runs and of one that waits', async 
   );
 });
 
-check('explain-placement tells which nodes a DaemonSet leaves out, and why', async (t, { k, namespace, troupe }) => {
+check('explain-placement reports which nodes a DaemonSet skips, and why', async (t, { k, namespace, troupe }) => {
   const template = {
     metadata: { labels: { app: 'logs' } },
     spec: {
@@ -81,7 +81,7 @@ check('explain-placement tells which nodes a DaemonSet leaves out, and why', asy
 });
 
 check(
-  'a pod of a scheduler that nobody is waits untouched, and explain-placement says whose it is',
+  'a pod of an absent scheduler stays pending, and explain-placement names the scheduler',
   async (t, { k, namespace, troupe }) => {
     await k.apply(aPod('foreign', { pod: { schedulerName: 'mine' } }));
     const said = await explain(troupe.kubeconfig, 'foreign', '-n', namespace);
@@ -121,7 +121,7 @@ const illegal: readonly [what: string, pod: object, words: RegExp][] = [
   ],
 ];
 
-check('illegal constraints are refused in words that say where', async (t, { k }) => {
+check('invalid constraints are rejected with the field path', async (t, { k }) => {
   for (const [what, pod, words] of illegal) {
     const input = JSON.stringify(aPod('bad', { pod }));
     t.regex(await k.fails('create -f -', { input }), words, what);
@@ -129,7 +129,7 @@ check('illegal constraints are refused in words that say where', async (t, { k }
 });
 
 check(
-  'a pod of another scheduler runs where that binds it, and only that scheduler tells of it',
+  'a pod of another scheduler runs where that binds it, and only that scheduler reports on it',
   async (t, { k, namespace }) => {
     await k.apply(aPod('foreign', { pod: { schedulerName: 'other' } }));
     const [{ metadata }] = (await k.get('nodes')).items;

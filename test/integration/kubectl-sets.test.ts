@@ -36,7 +36,7 @@ async function podsOf(k: KubectlSession, app: string): Promise<Seen[]> {
   }));
 }
 
-check('a DaemonSet has a pod on each node, and rolls out, back and anew', async (t, { k }) => {
+check('a DaemonSet has a pod on each node, and rolls out, rolls back and restarts', async (t, { k }) => {
   await k.apply(aSet('DaemonSet', 'agent'));
   t.regex(await k.ok('rollout status ds/agent --timeout=30s'), /daemon set "agent" successfully rolled out\n$/);
   const first = await podsOf(k, 'agent');
@@ -86,7 +86,7 @@ check('a StatefulSet rolls out, and back from a template that never starts', asy
   t.false((await podsOf(k, 'db')).some(({ uid }) => pods.some((old) => old.uid === uid)));
 });
 
-check('a DaemonSet that was deleted alone finds its pods when it is made anew', async (t, { k }) => {
+check('a DaemonSet that was deleted without its pods adopts them when it is recreated', async (t, { k }) => {
   await k.apply(aSet('DaemonSet', 'agent'));
   await k.ok('rollout status ds/agent --timeout=30s');
   const before = await podsOf(k, 'agent');
@@ -99,7 +99,7 @@ check('a DaemonSet that was deleted alone finds its pods when it is made anew', 
   t.deepEqual(await podsOf(k, 'agent'), before);
 });
 
-check('a StatefulSet that was deleted alone finds its pods when it is made anew', async (t, { k }) => {
+check('a StatefulSet that was deleted without its pods adopts them when it is recreated', async (t, { k }) => {
   const set = aSet('StatefulSet', 'db', { replicas: 2, serviceName: 'db', podManagementPolicy: 'Parallel' });
   await k.apply(set);
   await k.ok('rollout status sts/db --timeout=30s');

@@ -56,7 +56,7 @@ check('apply merges containers by name and keeps the replicas that scale has set
 });
 
 check(
-  'apply takes a folder, several documents of YAML, a List, and --prune removes what is no longer there',
+  'apply takes a directory, several documents of YAML, a List, and --prune removes what is no longer there',
   async (t, place) => {
     const { k } = place;
     const yaml = (name: string) =>
@@ -74,7 +74,7 @@ check(
 );
 
 check(
-  'apply --dry-run=server answers what would be stored and stores nothing; --dry-run=client asks nobody',
+  'apply --dry-run=server returns what would be stored and stores nothing; --dry-run=client sends no write',
   async (t, { k }) => {
     const input = JSON.stringify(aDeployment('web'));
     const said = await k.ok('apply --dry-run=server -f - -o json', { input });
@@ -254,7 +254,7 @@ check(
   },
 );
 
-check('label and annotate set, refuse to overwrite without being told, and remove', async (t, { k }) => {
+check('label and annotate set values, refuse to overwrite without --overwrite, and remove', async (t, { k }) => {
   await k.apply(aConfigMap('one'), aConfigMap('two'));
   t.is(await k.ok('label cm one tier=front'), 'configmap/one labeled\n');
   t.regex(await k.fails('label cm one tier=back'), /'tier' already has a value \(front\), and --overwrite is false/);
@@ -300,7 +300,7 @@ check(
   },
 );
 
-check('describe tells of workloads, claims and limits, and explain of their fields', async (t, { k }) => {
+check('describe shows workloads, claims and limits, and explain their fields', async (t, { k }) => {
   await k.ok('create job one --image=example.test/app:1');
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   await k.apply(
@@ -319,7 +319,7 @@ check('describe tells of workloads, claims and limits, and explain of their fiel
   t.regex(await k.ok('explain sts.spec.updateStrategy'), /rollingUpdate/);
 });
 
-check('scale changes the replicas, checks the ones it was told to expect, and the pods follow', async (t, { k }) => {
+check('scale changes the replicas, checks --current-replicas, and the pods follow', async (t, { k }) => {
   await k.apply(aDeployment('web', { replicas: 1 }));
   t.is(await k.ok('scale deploy/web --replicas=3'), 'deployment.apps/web scaled\n');
   await k.ok('wait --for=jsonpath={.status.readyReplicas}=3 deploy/web --timeout=30s');
@@ -331,7 +331,7 @@ check('scale changes the replicas, checks the ones it was told to expect, and th
   );
 });
 
-check('delete waits for the end, takes labels and --all, and says what is not there', async (t, { k }) => {
+check('delete waits for completion, takes labels and --all, and reports missing objects', async (t, { k }) => {
   await k.apply(aPod('a'), aPod('b'), aPod('c'), aConfigMap('one'));
   await k.ok('wait --for=condition=Ready pod --all --timeout=30s');
   t.is(unplaced(await k.ok('delete pod a')), 'pod "a" deleted\n');
@@ -400,7 +400,7 @@ check('a deployment adopts the orphans that its selector finds', async (t, { k }
   );
 });
 
-check('deleting a namespace takes everything in it along', async (t, { k, troupe }) => {
+check('deleting a namespace deletes everything in it', async (t, { k, troupe }) => {
   const all = troupe.kubectl;
   await all.ok('create namespace doomed');
   const d = k.in('doomed');

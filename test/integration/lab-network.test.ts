@@ -116,7 +116,7 @@ inLab(`each machine has a range of its own, and pods of all reach each other${sk
   for (const pod of pods) t.deepEqual(await pages(pod, allPods()), eachTwice(), pod.spec.nodeName);
 });
 
-inLab(`a Service leads to pods of all machines, by its name and by the port of each node${skipped}`, async (t) => {
+inLab(`a Service routes to pods of all machines, by its name and by each node's port${skipped}`, async (t) => {
   const ports = [1, 2, 3].flatMap((number) => [`10.250.0.${number}`, `[fd00:250::${number}]`]);
   const { clusterIPs } = (await k.get('service web')).spec;
   for (const pod of pods) {

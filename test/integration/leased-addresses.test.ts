@@ -11,7 +11,7 @@ const withKernel = why ? test.skip : test;
 const script = fileURLToPath(new URL('../harness/leased-address-scenario.js', import.meta.url));
 
 withKernel(
-  `an address is taken only in time, neighbours hear of it, and it ends when it is given back or by itself${why ? ` (skipped: ${why})` : ''}`,
+  `an address is acquired only within its lease, announced to neighbours, and removed on release or expiry${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const { stdout } = await promisify(execFile)('unshare', ['--net', process.execPath, script], {
       timeout: deadlineFor(50_000),

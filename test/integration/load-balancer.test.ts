@@ -47,7 +47,7 @@ async function fromOutside(address: string, port: number): Promise<string> {
   return Buffer.concat(said).toString().trim();
 }
 
-check('a load balancer has the address of the machine, and answers there to everybody', async (t, { k }) => {
+check("a load balancer has the machine's address, and serves all clients there", async (t, { k }) => {
   await k.apply(aDeployment('web', serve), balanced('web', 18_080), aPod('client', serve));
   await k.apply(balanced('ranged', 18_081, { loadBalancerSourceRanges: ['192.0.2.0/24'] }));
   await k.ok('rollout status deploy/web --timeout=60s');
@@ -61,7 +61,7 @@ check('a load balancer has the address of the machine, and answers there to ever
   t.regex(await fromOutside(address, 18_081), /timed out/, 'its address is in no range that may ask');
 });
 
-check('a port that another Service or a program has is left to it, and an event says so', async (t, { k }) => {
+check('a port held by another Service or a process is left to it, and an event reports that', async (t, { k }) => {
   await k.apply(balanced('first', 18_090));
   const address = await addressOf(k, 'first');
   await k.apply(balanced('second', 18_090));
@@ -76,7 +76,7 @@ check('a port that another Service or a program has is left to it, and an event 
   t.is(await fromOutside(address, 18_091), 'program');
 });
 
-check('other load balancers ask a port which nodes have pods of a Service', async (t, { k }) => {
+check('the health check node port tells external load balancers which nodes have pods', async (t, { k }) => {
   await k.apply(balanced('web', 18_100, { externalTrafficPolicy: 'Local' }));
   const { healthCheckNodePort } = (await k.get('service web')).spec;
   const { address } = (await k.get('nodes')).items[0].status.addresses[0];
@@ -92,7 +92,7 @@ check('other load balancers ask a port which nodes have pods of a Service', asyn
   t.is(await addressOf(k, 'web'), address);
 });
 
-check('troupe network lists where a Service leads, and trace says why a pod does not reach it', async (t, place) => {
+check("troupe network lists a Service's endpoints, and trace reports why a pod cannot reach it", async (t, place) => {
   const { k, namespace, troupe } = place;
   const network = (...args: string[]) =>
     runTroupe(['network', ...args, '-n', namespace, '--kubeconfig', troupe.kubeconfig]);

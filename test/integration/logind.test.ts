@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { Logind } from '../../node-agent/housekeeping/logind.js';
 
-test.serial('the shutdown is heard of while the lock is held, and the lock ends with its release', async (t) => {
+test.serial('a shutdown is signalled while the lock is held, and releasing the lock removes it', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-logind-'));
   const before = process.env['PATH'];
   t.teardown(() => {

@@ -22,7 +22,7 @@ const identity = { role: 'host', name: 'a' } as const;
 
 const password = 'authorization { users: [ { user: troupe, password: "se:cret/@" } ] }';
 
-realTest('a wrong password, and none, are refused with cause and remedy; the right one passes', async (t) => {
+realTest('a wrong or missing password is rejected with cause and fix; the right one is accepted', async (t) => {
   const server = await NatsServer.start({ config: password });
   t.teardown(() => server.remove());
   const address = `127.0.0.1:${server.port}`;
@@ -40,7 +40,7 @@ realTest('a wrong password, and none, are refused with cause and remedy; the rig
   }
 });
 
-realTest('a token is taken as one', async (t) => {
+realTest('a token in the URL is used as a token', async (t) => {
   const server = await NatsServer.start({ config: 'authorization { token: "t0ken" }' });
   t.teardown(() => server.remove());
   const bus = await connectBus(`127.0.0.1:${server.port}`, {
@@ -101,7 +101,7 @@ realTest('a server that is named by its address needs a certificate for that add
   });
 });
 
-realTest('who names several servers is not led to the addresses that they advertise', async (t) => {
+realTest('a client with several configured servers ignores the addresses that they advertise', async (t) => {
   let misled = 0;
   const nowhere = createServer((socket) => void (misled++, socket.on('error', () => {})));
   await new Promise<void>((resolve) => nowhere.listen(0, '127.0.0.1', resolve));
@@ -139,7 +139,7 @@ async function answered(bus: NatsBus): Promise<void> {
     if (Date.now() > end) throw new Error('no server answers');
 }
 
-test('where nothing listens, and where a name means nothing, it may come later', async (t) => {
+test('a closed port and an unresolvable name are temporary failures', async (t) => {
   const port = await freePort();
   const error = await t.throwsAsync(connectBus(`nats://127.0.0.1:${port}`, { identity }), {
     instanceOf: BusUnusableError,
@@ -155,7 +155,7 @@ test('where nothing listens, and where a name means nothing, it may come later',
   t.regex(unknown.message, /failed to connect to NATS/);
 });
 
-test('what listens and is no NATS is told apart, and silence does not hang', async (t) => {
+test('a server that is not NATS is recognized, and a silent one does not cause a hang', async (t) => {
   const listen = (greeting: string) =>
     new Promise<Server>((resolve) => {
       const server = createServer((socket) => {
@@ -187,7 +187,7 @@ test('what is not a valid NATS URL is refused, without its password', async (t) 
   await t.throwsAsync(connectBus('nats://127.0.0.1', { identity, cluster: 'a.b' }), { message: /cluster name/ });
 });
 
-realTest('two clusters on one NATS do not hear each other', async (t) => {
+realTest("two clusters on one NATS do not receive each other's messages", async (t) => {
   const server = await NatsServer.start();
   const connect = (cluster: string, name: string) =>
     connectBus(server.url, { cluster, identity: { role: 'host', name } });

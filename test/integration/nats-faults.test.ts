@@ -39,7 +39,7 @@ async function askRepeatedly(bus: NatsBus, id: string, budgetMs = 20_000): Promi
   }
 }
 
-realTest('a NATS that restarts under load costs no ask: each is repeated with its id and answered', async (t) => {
+realTest('a NATS restart under load loses no ask: each is retried with its ID and answered', async (t) => {
   const { server, caller, serving } = await stage(t);
   const handled = new Map<string, number>();
   serving.serve('ask.pods.1', async ({ id }) => {
@@ -83,7 +83,7 @@ realTest('a NATS that restarts under load costs no ask: each is repeated with it
   t.deepEqual(events, ['after']);
 });
 
-realTest('a NATS that freezes is noticed by its silence, and what was under way is known to be unknown', async (t) => {
+realTest('a frozen NATS is detected by its silence, and in-flight asks get an unknown outcome', async (t) => {
   const { server, caller, serving } = await stage(t, '', 200);
   serving.serve('ask.pods.1', () => Promise.resolve('here'));
   await settled(caller, serving);
@@ -121,7 +121,7 @@ realTest('what is sent to a frozen NATS is bounded, and the process comes back',
   t.true(seen.at(-1) === 'after', 'what is said afterwards arrives');
 });
 
-realTest('a roll of two NATS servers, each sent away as a lame duck, costs no ask', async (t) => {
+realTest('a rolling restart of two NATS servers in lame duck mode loses no ask', async (t) => {
   const [routeA, routeB] = [await freePort(), await freePort()];
   const clustered = (own: number, other: number) =>
     `lame_duck_duration: "30s"\nlame_duck_grace_period: "200ms"\n` +
@@ -158,7 +158,7 @@ realTest('a roll of two NATS servers, each sent away as a lame duck, costs no as
   await asking;
 });
 
-realTest('a stream ends on both sides when NATS goes, and when either process goes', async (t) => {
+realTest('a stream closes on both sides when NATS or either process stops', async (t) => {
   const { server, caller, serving } = await stage(t);
   const third = await connectBus(server.url, { identity: { role: 'host', name: 'c' } });
   const far: Promise<Error | undefined>[] = [];

@@ -45,7 +45,7 @@ async function start() {
   return { server, bus };
 }
 
-realTest('each role can do its work with its rights and is refused nothing that it tries', async (t) => {
+realTest('each role can do its work with its permissions, without a denial', async (t) => {
   const { server, bus } = await start();
   const trouble: string[] = [];
   const connected = (who: Who) => bus(who, (message) => trouble.push(`${who}: ${message}`));
@@ -83,7 +83,7 @@ realTest('each role can do its work with its rights and is refused nothing that 
   t.deepEqual(trouble, []);
 });
 
-realTest('an ask that NATS refuses fails at once, and a subscription that it refuses is told of', async (t) => {
+realTest('an ask that NATS denies fails immediately, and a denied subscription is reported', async (t) => {
   const { server, bus } = await start();
   const trouble: string[] = [];
   const agent = await bus('agent', (message) => trouble.push(message));
@@ -104,7 +104,7 @@ class HurriedClock extends SystemClock {
   }
 }
 
-realTest('a subscription that was refused comes back once the rights are corrected, without a restart', async (t) => {
+realTest('a denied subscription recovers once the permissions are corrected, without a restart', async (t) => {
   const configOf = (subject: string) =>
     `authorization { users: [ { user: host, password: p }, { user: agent, password: p, permissions: { subscribe: ["${subject}"] } } ] }`;
   const server = await NatsServer.start({ config: configOf('none') });
@@ -133,7 +133,7 @@ realTest('a subscription that was refused comes back once the rights are correct
   t.deepEqual(heard, ['at last']);
 });
 
-realTest('an agent cannot make a host speak where the agent may not', async (t) => {
+realTest('an agent cannot make a host publish on a subject that is denied to the agent', async (t) => {
   const { server, bus } = await start();
   const trouble: string[] = [];
   const host = await bus('host', (message) => trouble.push(message));

@@ -85,7 +85,7 @@ check(
   },
 );
 
-check('what may not go out ends at the pod, though names and probes still work', async (t, { k }) => {
+check('denied egress is blocked at the pod, while DNS and probes still work', async (t, { k }) => {
   await k.apply(aPod('web', serve), aPod('client', idle));
   await ready(k);
   const address = await addressOf(k, 'web');
@@ -103,7 +103,7 @@ check('what may not go out ends at the pod, though names and probes still work',
   await k.ok('wait --for=condition=Ready pod/probed --timeout=60s');
 });
 
-check('a trace names the rule that lets one pod in and not the other, as they find it', async (t, place) => {
+check('a trace names the rule that admits one pod and not the other, matching real connections', async (t, place) => {
   const { k, namespace, troupe } = place;
   const spec = { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8_080 }] };
   const from = [{ podSelector: { matchLabels: { app: 'friend' } }, namespaceSelector: {} }];

@@ -78,7 +78,7 @@ test.serial('an idle `npm start` is npm and the server alone, and the server tak
   t.deepEqual(await once(npm, 'exit'), [0, null], 'npm hands SIGTERM on and waits');
 });
 
-test.serial('Ctrl-C ends the cluster in order, although npm hands on what the terminal has sent already', async (t) => {
+test.serial("Ctrl-C stops the cluster gracefully, although npm repeats the terminal's signal", async (t) => {
   const { npm, output } = await npmStart(t);
   process.kill(-npm.pid!, 'SIGINT');
   t.deepEqual(await once(npm, 'exit'), [0, null]);
@@ -92,7 +92,7 @@ const npmRun = (words: string, more: NodeJS.ProcessEnv = {}) =>
     encoding: 'utf8',
   });
 
-test.serial('`npm stop` ends what `npm start` began', async (t) => {
+test.serial('`npm stop` stops what `npm start` started', async (t) => {
   const { npm, data } = await npmStart(t);
   const ended = once(npm, 'exit');
   t.is(npmRun(`stop -- --data ${data}`).status, 0);

@@ -72,7 +72,7 @@ real('actors lists each host with what it owns, and shows one actor wherever it 
   );
 });
 
-real('an actor and a shard that are killed come back, with a restart and a newer epoch to tell of it', async (t) => {
+real('a killed actor and shard recover, with a restart count and a newer epoch', async (t) => {
   const { cluster } = t.context;
   const epochOf = async () =>
     Number(
@@ -127,7 +127,7 @@ steps:
   t.is(typeof paused!.recoveryMs, 'number', 'a paused host was replaced');
 });
 
-real('Ctrl-C ends all faults of a run, and still tells what was found', async (t) => {
+real('Ctrl-C stops all faults of a run, and still reports the findings', async (t) => {
   const { cluster } = t.context;
   const plan = planIn(cluster, 'long.yaml', 'for: 5m\nsteps: [{ do: "delay heads --rate 1 --for 5m" }]');
   const args = ['chaos', 'run', '--plan', plan, '--bus', cluster.nats.url];
@@ -143,7 +143,7 @@ real('Ctrl-C ends all faults of a run, and still tells what was found', async (t
   t.notRegex(await troupe(cluster, 'chaos', 'status'), /delay heads/);
 });
 
-real('a cluster that was founded without the flag takes no faults, whatever a process is started with', async (t) => {
+real("a cluster created without the flag accepts no faults, regardless of a process's flags", async (t) => {
   const { cluster } = t.context;
   const start = (name: string, ...flags: string[]) => {
     const own = ['--cluster', 'careful', '--bus', cluster.nats.url, '--store', cluster.redis.url, '--name', name];

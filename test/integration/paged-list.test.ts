@@ -35,9 +35,9 @@ async function isContinued(t: ExecutionContext, flags: readonly string[]): Promi
   );
 }
 
-test('a list goes on at its revision after a restart', (t) => isContinued(t, []));
+test('a paged list continues at its revision after a restart', (t) => isContinued(t, []));
 
-overServers('a list goes on at its revision after a restart, over NATS and Redis', async (t) => {
+overServers('a paged list continues at its revision after a restart, over NATS and Redis', async (t) => {
   const [bus, store] = [await NatsServer.start(), await RedisServer.start()];
   t.teardown(async () => {
     await bus.remove();

@@ -108,14 +108,14 @@ async function survives(t: ExecutionContext, direction: keyof Cut, bytesMax: num
   return counters;
 }
 
-real('a connection to Redis cut after every few bytes of what is sent loses and doubles nothing', async (t) => {
+real('cutting the Redis connection every few bytes sent loses and duplicates nothing', async (t) => {
   const { unknown, settled, acknowledged } = await survives(t, 'toServer', 600, 9);
   t.true(unknown > 30, `${unknown} were unknown`);
   t.true(acknowledged.length > 30);
   t.log(`${unknown} unknown, of which ${settled.length / 3} had been done`);
 });
 
-real('a connection to Redis cut after every few bytes of what is answered loses and doubles nothing', async (t) => {
+real('cutting the Redis connection every few bytes received loses and duplicates nothing', async (t) => {
   const { unknown, settled } = await survives(t, 'toClient', 90, 2);
   t.true(unknown > 15, `${unknown} were unknown`);
   t.true(settled.length > 15, 'some of the unknown had been done');

@@ -83,7 +83,7 @@ real(
   },
 );
 
-real('a raise goes above what its caller has seen, and keeps the last 64 generations', async (t) => {
+real('a generation bump exceeds what its caller has seen, and keeps the last 64 generations', async (t) => {
   const server = await startRedis(t);
   const store = await openStore(t, server);
   await owned(store, 'a~1');
@@ -142,7 +142,7 @@ real(
   },
 );
 
-real('a backup that is restored twice with writes between makes no resourceVersion twice', async (t) => {
+real('restoring a backup twice, with writes in between, reuses no resourceVersion', async (t) => {
   const server = await startRedis(t);
   const store = await openStore(t, server);
   const versions = await writeMany(store, await owned(store, 'a~1'), 'first', 5);
@@ -163,7 +163,7 @@ real('a backup that is restored twice with writes between makes no resourceVersi
   t.is(new Set(versions).size, 20);
 });
 
-real('a replica that was cut off and then promoted loses exactly what it had not got', async (t) => {
+real('a replica that was partitioned and then promoted loses exactly what it had not received', async (t) => {
   const master = await startRedis(t);
   const link = await TcpProxy.start(master.port);
   const replica = await startRedis(t, { replicaOf: link });
@@ -190,7 +190,7 @@ real('a replica that was cut off and then promoted loses exactly what it had not
   t.is(new Set([...kept, ...lost, ...later]).size, 30);
 });
 
-real('a master that was demoted and promoted again is another one', async (t) => {
+real('a primary that was demoted and promoted again counts as a new server', async (t) => {
   const server = await startRedis(t);
   const other = await startRedis(t, { replicaOf: server });
   const store = await openStore(t, server);
@@ -209,7 +209,7 @@ real('a master that was demoted and promoted again is another one', async (t) =>
   t.is((await commitOne(store, put(token, 'b', 0))).kind, 'generation');
 });
 
-real('a master whose address went to another machine is not waited for', async (t) => {
+real('the store does not wait for a primary whose address moved to another machine', async (t) => {
   const master = await startRedis(t);
   const replica = await startRedis(t, { replicaOf: master });
   const address = await TcpProxy.start(master.port);
@@ -316,7 +316,7 @@ real(
   },
 );
 
-real('what a demoted master would still tell is not told', async (t) => {
+real('stale data of a demoted primary is not returned', async (t) => {
   const server = await startRedis(t);
   const other = await startRedis(t);
   const gateway = await openRedisStore(server).then(async (founder) => {

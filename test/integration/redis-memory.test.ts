@@ -31,7 +31,7 @@ async function fillUp(store: RedisStore, token: OwnerToken, name: string): Promi
 }
 
 real(
-  'at 90 % of maxmemory only what does not grow is taken, above it too, and a log line names the type',
+  'from 90 % of maxmemory on, only writes that do not grow are accepted, and a log line names the type',
   async (t) => {
     const server = await start(t, { settings: { maxmemory: '24mb' } });
     const said: unknown[] = [];

@@ -46,13 +46,13 @@ real('a server that may evict objects is refused', async (t) => {
   );
 });
 
-real('a read-only replica is refused, and the master is asked for', async (t) => {
+real('a read-only replica is rejected, and the error asks for the primary', async (t) => {
   const master = await startRedis(t);
   const replica = await startRedis(t, { replicaOf: master });
   await refused(t, replica.url, {}, /read-only replica: specify the primary, or promote this replica/);
 });
 
-real('a promoted replica is not taken before its data are on its own disk', async (t) => {
+real('a promoted replica is not used before its data is on its own disk', async (t) => {
   const master = await startRedis(t);
   await master.control.mset(Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`key-${i}`, 'value'])));
   const replica = await startRedis(t, { replicaOf: master, settings: { 'rdb-key-save-delay': '60000' } });
@@ -72,7 +72,7 @@ real('a promoted replica is not taken before its data are on its own disk', asyn
   t.is(await replica.control.get('key-7'), 'value');
 });
 
-real('an emptied server whose hosts still run is told as such', async (t) => {
+real('an emptied server whose hosts still run is reported as such', async (t) => {
   const server = await startRedis(t);
   await server.control.zadd('{test/}:hosts', 1, 'test~1');
   await refused(
@@ -98,13 +98,13 @@ real('a wrong password, none, and an unknown user are refused as such', async (t
   await store.close();
 });
 
-test('an address that is none is refused without trying', async (t) => {
+test('an invalid address is rejected without a connection attempt', async (t) => {
   await refused(t, 'not a url', {}, /not a valid URL: use redis:\/\/host:6379/);
   await refused(t, 'http://user:s3cret@example.org', {}, /not a Redis address: use redis:\/\/host:6379/);
   await refused(t, 'redis://127.0.0.1', { cluster: 'Not A Name' }, /is not a valid cluster name/);
 });
 
-test('a server that dies while it is being asked may be usable later', async (t) => {
+test('a server that dies during a request may be usable later', async (t) => {
   const server = createServer((socket) => socket.once('data', () => socket.resetAndDestroy()));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.teardown(() => server.close());
@@ -184,7 +184,7 @@ real('a server that would drop its own append-only file at the next start is ref
   }
 });
 
-real('a host without the right to CONFIG opens the store, and says what it could not see', async (t) => {
+real('a host without permission for CONFIG opens the store, and reports what it could not check', async (t) => {
   const acl = ['user default on nopass ~* &* +@all', `user host on >s3cret ${storeAclRules('test', 'host').join(' ')}`];
   const server = await startRedis(t, { acl });
   const warnings: Record<string, unknown>[] = [];
@@ -209,7 +209,7 @@ real('a host without the right to CONFIG opens the store, and says what it could
   });
 });
 
-real('a process that only reads needs no right to write, and waits for a cluster that is not founded', async (t) => {
+real('a read-only process needs no write permission, and waits until the cluster is created', async (t) => {
   const acl = [
     'user default on nopass ~* &* +@all',
     `user gateway on >s3cret ${storeAclRules('test', 'gateway').join(' ')}`,

@@ -25,7 +25,7 @@ const answerTo = (kubeconfig: string) =>
   );
 
 check(
-  'who gets one new kubeconfig is served at every step, and the old key opens nothing after the last',
+  'a user with one new kubeconfig is served at every step, and the old key is rejected after the last',
   async (t) => {
     t.timeout(deadlineFor(240_000));
     const cluster = await ClusterProcesses.start({ hosts: 1 });

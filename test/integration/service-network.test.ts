@@ -57,7 +57,7 @@ const dialled = (host: string, port: number): Promise<string> =>
     socket.on('close', () => resolve('closed'));
   });
 
-check('a Service leads another pod, the machine and a pod of its own to both pods', async (t, { k }) => {
+check('a Service routes another pod, the host and one of its own pods to both pods', async (t, { k }) => {
   await k.apply(aDeployment('web', serve), aService('web'), aPod('client', idle));
   await k.ok('rollout status deploy/web --timeout=60s');
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
@@ -87,7 +87,7 @@ check('where nobody serves a client is refused at once, and served as soon as so
   );
 });
 
-check('a pod is told of the Services of its namespace', async (t, { k }) => {
+check('a pod gets variables for the Services of its namespace', async (t, { k }) => {
   await k.apply(aService('redis-master', { ports: [{ port: 6_379 }] }));
   const address = await addressOf(k, 'redis-master');
   await k.apply(aPod('told', idle));
@@ -97,7 +97,7 @@ check('a pod is told of the Services of its namespace', async (t, { k }) => {
   t.true(variables.includes('KUBERNETES_SERVICE_HOST=10.96.0.1\n'));
 });
 
-check('pods reach the API at its Service, though it listens for this machine alone', async (t, { k }) => {
+check('pods reach the API at its Service, although it listens only locally', async (t, { k }) => {
   await k.apply(aPod('client', idle));
   await k.ok('wait --for=condition=Ready pod/client --timeout=60s');
   const seen = await k.run(['exec', 'client', '--', 'nc', '-w', '5', 'kubernetes.default', '443']);
@@ -115,7 +115,7 @@ check('the endpoint of default/kubernetes is ready, and pods reach the API there
   t.is(await requestApiFromPod(k, 'client', '/.well-known/openid-configuration', address), '200');
 });
 
-check('rules that others have cleared are there again with the next change', async (t, { k, troupe }) => {
+check('rules that were flushed externally are restored with the next change', async (t, { k, troupe }) => {
   await k.apply(aPod('web', serve), aService('web'));
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
   const address = await addressOf(k, 'web');
@@ -136,7 +136,7 @@ const eventsSay = (k: KubectlSession, pod: string, words: string) =>
   );
 
 check(
-  'a hostPort waits for a program of the machine, is open at its hostIP alone, and closes with its pod',
+  'a hostPort waits for a host process to free it, is open only at its hostIP, and closes with its pod',
   async (t, { k }) => {
     const program = net.createServer((socket) => socket.end('program'));
     await once(program.listen(0, '127.0.0.1'), 'listening');
@@ -155,7 +155,7 @@ check(
   },
 );
 
-check('a hostIP that is no address is named, and gets into no rule', async (t, { k }) => {
+check('an invalid hostIP is reported, and appears in no rule', async (t, { k }) => {
   await k.apply(withPort('odd', { hostPort: 19_999, hostIP: '127.0.0.1 accept' }));
   t.truthy(await eventsSay(k, 'odd', 'the hostIP "127.0.0.1 accept" is not a valid IP address'));
 });

@@ -44,7 +44,7 @@ test.serial('a Deployment is applied, rolled out, shown, scaled and described', 
 });
 
 for (const kind of ['Deployment', 'StatefulSet', 'DaemonSet'])
-  test.serial(`a ${kind} rolls out anew, and back to what its history shows`, async (t) => {
+  test.serial(`a ${kind} restarts its rollout, and rolls back to a revision in its history`, async (t) => {
     const name = `old-${kind.toLowerCase()}`;
     const at = `${kind.toLowerCase()}/${name}`;
     const manifest = (image: string, cause: string) => `apiVersion: apps/v1
@@ -133,7 +133,7 @@ test.serial(
   },
 );
 
-test.serial('a watch shows what comes after what there is', async (t) => {
+test.serial('a watch shows existing objects and then changes', async (t) => {
   const env = { ...process.env, KUBECONFIG: troupe.kubeconfig };
   const child = spawn(process.execPath, [smallClient, 'k', 'get', 'configmaps', '-w', '-l', 'watched=yes'], { env });
   const said = text(child.stdout);
@@ -159,7 +159,7 @@ test.serial('what is deleted is gone when the command ends', async (t) => {
   t.is((await k('get deployment hello')).stderr, 'Error from server (NotFound): deployments.apps "hello" not found\n');
 });
 
-test.serial('every refusal is one line, and the exit code says so', async (t) => {
+test.serial('every error is one line, with a matching exit code', async (t) => {
   const refused = async (line: string, stdin?: string) => {
     const { code, stderr, stdout } = await k(line, stdin);
     t.not(code, 0, line);

@@ -14,7 +14,7 @@ async function complaint(running: Promise<{ stdout: string }>): Promise<string> 
 
 const check = await onCluster();
 
-check('somebody is added, gets a role, and is refused from the request after the removal', async (t, place) => {
+check('a user is added, gets a role, and is rejected from the first request after removal', async (t, place) => {
   const { k, namespace, troupe } = place;
   const file = path.join(troupe.dataFolder, 'jane.kubeconfig');
   const user = (...words: string[]) => runTroupe(['user', ...words, '--kubeconfig', troupe.kubeconfig]);
@@ -50,7 +50,7 @@ check('somebody is added, gets a role, and is refused from the request after the
   t.is((await connection('GET', `/api/v1/namespaces/${namespace}/pods`)).status, 401);
 });
 
-check('a bad wish is refused with what to do', async (t, { troupe }) => {
+check('invalid arguments are rejected with the fix', async (t, { troupe }) => {
   const add = (...words: string[]) =>
     complaint(runTroupe(['user', 'add', ...words, '--kubeconfig', troupe.kubeconfig]));
   t.regex(await add('joe', '--group', 'system:masters'), /clusterrolebinding NAME --clusterrole=cluster-admin/);

@@ -46,7 +46,7 @@ async function companyRules(t: ExecutionContext): Promise<string> {
   return folder;
 }
 
-test('a webhook allows and refuses before roles do', async (t) => {
+test('a webhook allows and denies before RBAC does', async (t) => {
   t.timeout(deadlineFor(90_000));
   const folder = await companyRules(t);
   const flags = ['--authorization-config', path.join(folder, 'authorization.json')];

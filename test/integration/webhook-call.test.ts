@@ -68,7 +68,7 @@ test('a webhook behind a Service is reached at its endpoint, and must prove the 
   });
 });
 
-test('a webhook that nobody serves is refused in the words that users know', async (t) => {
+test("an unreachable webhook fails with Kubernetes' message", async (t) => {
   const port = await closedPort();
   const url = `https://127.0.0.1:${port}/convert`;
   await t.throwsAsync(postJson({ url, to: { address: '127.0.0.1', port }, timeoutMs: 5_000 }, {}), {

@@ -64,7 +64,7 @@ for (const [way, at] of Object.entries(WAYS)) {
     t.deepEqual([hook.connections.length, hook.asked.length], [2, 21]);
   });
 
-  test(`${way}, a connection serves no call that trusts other authorities`, async (t) => {
+  test(`${way}, a connection is not reused for a call that trusts other CAs`, async (t) => {
     const [{ hook, call }, other] = [await aHook(t), await webhookServer(t, {})];
     await call(at(hook.port));
     const caPem = Buffer.from(other.caBundle, 'base64').toString();
@@ -72,7 +72,7 @@ for (const [way, at] of Object.entries(WAYS)) {
     t.is(hook.asked.length, 1);
   });
 
-  test(`${way}, an endpoint that takes no connection is passed over, but none that has heard the call`, async (t) => {
+  test(`${way}, an endpoint that refuses connections is skipped, but not one that received the call`, async (t) => {
     const { hook, call } = await aHook(t, { '/breaking': (response: ServerResponse) => response.destroy() });
     const [closed, open] = [at(await closedPort()), at(hook.port)];
     await t.throwsAsync(call(open, '/breaking', { others: [open] }));
@@ -83,7 +83,7 @@ for (const [way, at] of Object.entries(WAYS)) {
   });
 }
 
-test('a write is let in by whichever endpoint of the Service listens', async (t) => {
+test('a write is admitted by whichever endpoint of the Service listens', async (t) => {
   const hook = await webhookServer(t, {});
   const stage = await WebhookStage.start(t);
   const client = stage.api.stage.controlPlane.clientFor('test');
