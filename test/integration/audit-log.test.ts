@@ -39,41 +39,44 @@ const logged = (namespace: string) =>
     .map((line) => JSON.parse(line))
     .filter(({ requestURI }) => requestURI.includes(`/${namespace}/`) || requestURI === '/api/v1/secrets');
 
-check('the example tells who changed what, and never what a secret holds', async (t, { k, namespace, troupe }) => {
-  t.teardown(() => rmSync(folder, { recursive: true }));
-  await k.ok(`label namespace ${namespace} pod-security.kubernetes.io/audit=restricted`);
-  await k.ok('create secret generic key --from-literal=password=swordfish');
-  await k.ok('create deployment web --image=nginx --as jane --as-group system:masters');
-  const refused = await rawApi(troupe.kubeconfig)('GET', '/api/v1/secrets', undefined, {
-    anonymous: true,
-    headers: { authorization: 'Bearer wrong' },
-  });
-  t.is(refused.status, 401);
-  const text = readFileSync(log, 'utf8');
-  t.false(text.includes('swordfish') || text.includes(Buffer.from('swordfish').toString('base64')));
-  const isOfCluster = ({ user }: any) => user.username?.startsWith('system:');
-  const events = logged(namespace).filter((event) => !isOfCluster(event));
-  const shown = events.map(({ verb, objectRef, level, responseStatus, impersonatedUser }) =>
-    [verb, objectRef.resource, objectRef.name, level, responseStatus.code, impersonatedUser?.username].join(' '),
-  );
-  t.deepEqual(shown, [
-    'create secrets key Metadata 201 ',
-    'create deployments web Request 201 jane',
-    'list secrets  Metadata 401 ',
-  ]);
-  t.regex(
-    events[1].annotations['pod-security.kubernetes.io/audit-violations'],
-    /^would violate PodSecurity "restricted:latest"/,
-  );
-  t.is(events[1].requestObject.spec.template.spec.containers[0].image, 'nginx');
-  while (events.slice(0, 2).some(({ auditID }) => !received.has(auditID))) await pause(50);
-
-  const byCluster = () =>
-    logged(namespace).map(({ user, verb, objectRef: { resource, subresource } }) =>
-      [user.username?.split(':').at(-1), verb, resource, subresource].filter(Boolean).join(' '),
+check(
+  'the example policy logs who changed what, and never the content of a Secret',
+  async (t, { k, namespace, troupe }) => {
+    t.teardown(() => rmSync(folder, { recursive: true }));
+    await k.ok(`label namespace ${namespace} pod-security.kubernetes.io/audit=restricted`);
+    await k.ok('create secret generic key --from-literal=password=swordfish');
+    await k.ok('create deployment web --image=nginx --as jane --as-group system:masters');
+    const refused = await rawApi(troupe.kubeconfig)('GET', '/api/v1/secrets', undefined, {
+      anonymous: true,
+      headers: { authorization: 'Bearer wrong' },
+    });
+    t.is(refused.status, 401);
+    const text = readFileSync(log, 'utf8');
+    t.false(text.includes('swordfish') || text.includes(Buffer.from('swordfish').toString('base64')));
+    const isOfCluster = ({ user }: any) => user.username?.startsWith('system:');
+    const events = logged(namespace).filter((event) => !isOfCluster(event));
+    const shown = events.map(({ verb, objectRef, level, responseStatus, impersonatedUser }) =>
+      [verb, objectRef.resource, objectRef.name, level, responseStatus.code, impersonatedUser?.username].join(' '),
     );
-  while (!byCluster().includes('kube-scheduler create pods binding')) await pause(50);
-  t.true(byCluster().includes('deployment-controller create replicasets'));
-  t.true(byCluster().includes('replicaset-controller create pods'));
-  t.false(byCluster().some((event) => event.endsWith(' status') || event.endsWith(' events')));
-});
+    t.deepEqual(shown, [
+      'create secrets key Metadata 201 ',
+      'create deployments web Request 201 jane',
+      'list secrets  Metadata 401 ',
+    ]);
+    t.regex(
+      events[1].annotations['pod-security.kubernetes.io/audit-violations'],
+      /^would violate PodSecurity "restricted:latest"/,
+    );
+    t.is(events[1].requestObject.spec.template.spec.containers[0].image, 'nginx');
+    while (events.slice(0, 2).some(({ auditID }) => !received.has(auditID))) await pause(50);
+
+    const byCluster = () =>
+      logged(namespace).map(({ user, verb, objectRef: { resource, subresource } }) =>
+        [user.username?.split(':').at(-1), verb, resource, subresource].filter(Boolean).join(' '),
+      );
+    while (!byCluster().includes('kube-scheduler create pods binding')) await pause(50);
+    t.true(byCluster().includes('deployment-controller create replicasets'));
+    t.true(byCluster().includes('replicaset-controller create pods'));
+    t.false(byCluster().some((event) => event.endsWith(' status') || event.endsWith(' events')));
+  },
+);

@@ -326,29 +326,32 @@ check(
   },
 );
 
-check('a body over 3 MiB is too large, whatever its length said, and the connection goes on', async (t, place) => {
-  await storesNothing(t, place, async () => {
-    const body = JSON.stringify(aConfigMap('big', { a: 'x'.repeat(3 * 1024 * 1024) }));
-    const send = api(place);
-    const message = /limit is 3145728/;
-    isRefused(t, await send('POST', maps(place), body), { status: 413, reason: 'RequestEntityTooLarge', message });
-    isRefused(t, await send('POST', maps(place), body, { headers: { 'transfer-encoding': 'chunked' } }), {
-      status: 413,
-      reason: 'RequestEntityTooLarge',
-      message,
+check(
+  'a body over 3 MiB is rejected regardless of its declared length, and the connection stays usable',
+  async (t, place) => {
+    await storesNothing(t, place, async () => {
+      const body = JSON.stringify(aConfigMap('big', { a: 'x'.repeat(3 * 1024 * 1024) }));
+      const send = api(place);
+      const message = /limit is 3145728/;
+      isRefused(t, await send('POST', maps(place), body), { status: 413, reason: 'RequestEntityTooLarge', message });
+      isRefused(t, await send('POST', maps(place), body, { headers: { 'transfer-encoding': 'chunked' } }), {
+        status: 413,
+        reason: 'RequestEntityTooLarge',
+        message,
+      });
+      t.regex(
+        await place.k.fails('create -f - --validate=false', { input: body }),
+        /Request entity too large: limit is 3145728/,
+      );
+      const halfMeg = JSON.stringify(aConfigMap('large', { a: 'x'.repeat(1_100_000) }));
+      isRefused(t, await send('POST', maps(place), halfMeg), {
+        status: 422,
+        reason: 'Invalid',
+        message: /Too long: may not be more than 1048576 bytes/,
+      });
     });
-    t.regex(
-      await place.k.fails('create -f - --validate=false', { input: body }),
-      /Request entity too large: limit is 3145728/,
-    );
-    const halfMeg = JSON.stringify(aConfigMap('large', { a: 'x'.repeat(1_100_000) }));
-    isRefused(t, await send('POST', maps(place), halfMeg), {
-      status: 422,
-      reason: 'Invalid',
-      message: /Too long: may not be more than 1048576 bytes/,
-    });
-  });
-});
+  },
+);
 
 check('a stale resourceVersion or uid is a conflict, and so is a failed precondition', async (t, place) => {
   const { k } = place;

@@ -240,34 +240,31 @@ check('a pod-level resize applies immediately to containers without a limit', as
   t.like(status, { resources: whole('96Mi'), containerStatuses: [{ restartCount: 0 }] });
 });
 
-check(
-  'a memory limit that is raised reaches the container that runs, and one that is too low for it does not',
-  async (t, { k }) => {
-    const resources = { limits: { memory: '64Mi' } };
-    await running(k, aPod('p', { ...idle, container: { resources } }));
-    const inside = () => k.ok(['exec', 'p', '--', 'sh', '-c', memoryLimit]);
-    t.is(await inside(), `${64 * 1024 ** 2}\n`);
-    const resize = (memory: string) => {
-      const containers = [{ name: 'main', resources: { limits: { memory }, requests: { memory } } }];
-      return k.ok(`patch pod p --subresource resize -p ${JSON.stringify({ spec: { containers } })}`);
-    };
-    await resize('96Mi');
-    const status = await until(
-      () => firstOf(k, 'p'),
-      ({ resources }) => resources.limits.memory === '96Mi',
-    );
-    t.is(await inside(), `${96 * 1024 ** 2}\n`);
-    t.is(status.restartCount, 0);
-    await k.ok('exec p -- dd if=/dev/zero of=/dev/shm/used bs=1M count=40');
-    await resize('32Mi');
-    const { conditions } = await until(
-      () => statusOf(k, 'p'),
-      ({ conditions }) => conditions.some(({ reason }: Status) => reason === 'Error'),
-    );
-    t.regex(conditions.find(({ type }: Status) => type === 'PodResizeInProgress').message, /below the current usage/);
-    t.like(await firstOf(k, 'p'), { restartCount: 0, resources: { limits: { memory: '96Mi' } } });
-  },
-);
+check('a higher memory limit is applied to the running container, and one below its usage is not', async (t, { k }) => {
+  const resources = { limits: { memory: '64Mi' } };
+  await running(k, aPod('p', { ...idle, container: { resources } }));
+  const inside = () => k.ok(['exec', 'p', '--', 'sh', '-c', memoryLimit]);
+  t.is(await inside(), `${64 * 1024 ** 2}\n`);
+  const resize = (memory: string) => {
+    const containers = [{ name: 'main', resources: { limits: { memory }, requests: { memory } } }];
+    return k.ok(`patch pod p --subresource resize -p ${JSON.stringify({ spec: { containers } })}`);
+  };
+  await resize('96Mi');
+  const status = await until(
+    () => firstOf(k, 'p'),
+    ({ resources }) => resources.limits.memory === '96Mi',
+  );
+  t.is(await inside(), `${96 * 1024 ** 2}\n`);
+  t.is(status.restartCount, 0);
+  await k.ok('exec p -- dd if=/dev/zero of=/dev/shm/used bs=1M count=40');
+  await resize('32Mi');
+  const { conditions } = await until(
+    () => statusOf(k, 'p'),
+    ({ conditions }) => conditions.some(({ reason }: Status) => reason === 'Error'),
+  );
+  t.regex(conditions.find(({ type }: Status) => type === 'PodResizeInProgress').message, /below the current usage/);
+  t.like(await firstOf(k, 'p'), { restartCount: 0, resources: { limits: { memory: '96Mi' } } });
+});
 
 check('a container waits for a config map that is missing, says so, and starts when it comes', async (t, { k }) => {
   await k.apply(aPod('p', { ...idle, container: { envFrom: [{ configMapRef: { name: 'late' } }] } }));

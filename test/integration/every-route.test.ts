@@ -68,36 +68,39 @@ function asking(t: ExecutionContext, { url, kubeconfig }: RunningTroupe, identit
     });
 }
 
-check('a user without rights, and nobody, get only what the default roles give to everybody', async (t, place) => {
-  const { k, troupe } = place;
-  await k.apply(widgets);
-  const other = await OtherApiServer.start(k, 'other', [OTHER], ({ url }) =>
-    url.pathname === `/apis/${OTHER}` ? gadgets : undefined,
-  );
-  t.teardown(() => other.stop());
-  const api = rawApi(troupe.kubeconfig);
-  for (const path of ['/apis/example.com/v1/widgets', `/apis/${OTHER}`])
-    await until(
-      () => api('GET', path),
-      ({ status }) => status === 200,
+check(
+  'a user without permissions and an anonymous client get only what the default roles give everyone',
+  async (t, place) => {
+    const { k, troupe } = place;
+    await k.apply(widgets);
+    const other = await OtherApiServer.start(k, 'other', [OTHER], ({ url }) =>
+      url.pathname === `/apis/${OTHER}` ? gadgets : undefined,
     );
-  const routes = await everyRoute(async (path) => (await api('GET', path)).body);
-  const some = [
-    'PUT /apis/example.com/v1/namespaces/default/widgets/one/scale',
-    `PATCH /apis/${OTHER}/namespaces/default/gadgets/one/status`,
-    'POST /apis/gateway.networking.k8s.io/v1/namespaces/default/httproutes',
-    'POST /api/v1/namespaces/default/pods/one/exec (upgrade)',
-    'DELETE /openid/v1/jwks',
-  ];
-  for (const title of some) t.true(routes.map(titleOf).includes(title), title);
+    t.teardown(() => other.stop());
+    const api = rawApi(troupe.kubeconfig);
+    for (const path of ['/apis/example.com/v1/widgets', `/apis/${OTHER}`])
+      await until(
+        () => api('GET', path),
+        ({ status }) => status === 200,
+      );
+    const routes = await everyRoute(async (path) => (await api('GET', path)).body);
+    const some = [
+      'PUT /apis/example.com/v1/namespaces/default/widgets/one/scale',
+      `PATCH /apis/${OTHER}/namespaces/default/gadgets/one/status`,
+      'POST /apis/gateway.networking.k8s.io/v1/namespaces/default/httproutes',
+      'POST /api/v1/namespaces/default/pods/one/exec (upgrade)',
+      'DELETE /openid/v1/jwks',
+    ];
+    for (const title of some) t.true(routes.map(titleOf).includes(title), title);
 
-  const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
-  t.teardown(() => client.close());
-  const { certificatePem: cert, keyPem: key } = await issueCertificate(client, { name: 'jane', groups: [], days: 1 });
-  t.deepEqual(await findWrongResponses(routes, 'jane', asking(t, troupe, { cert, key })), []);
-  t.deepEqual(await findWrongResponses(routes, undefined, asking(t, troupe, {})), []);
-  const passedOn = other.heard.filter(({ headers }) => headers['x-remote-user'] === 'jane');
-  const beyondDiscovery = passedOn.filter(({ method, url }) => method !== 'GET' || !url.pathname.endsWith(OTHER));
-  t.true(passedOn.length > 0);
-  t.deepEqual(beyondDiscovery, []);
-});
+    const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
+    t.teardown(() => client.close());
+    const { certificatePem: cert, keyPem: key } = await issueCertificate(client, { name: 'jane', groups: [], days: 1 });
+    t.deepEqual(await findWrongResponses(routes, 'jane', asking(t, troupe, { cert, key })), []);
+    t.deepEqual(await findWrongResponses(routes, undefined, asking(t, troupe, {})), []);
+    const passedOn = other.heard.filter(({ headers }) => headers['x-remote-user'] === 'jane');
+    const beyondDiscovery = passedOn.filter(({ method, url }) => method !== 'GET' || !url.pathname.endsWith(OTHER));
+    t.true(passedOn.length > 0);
+    t.deepEqual(beyondDiscovery, []);
+  },
+);

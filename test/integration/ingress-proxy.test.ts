@@ -197,39 +197,36 @@ function run(program: string): void {
     await answers(t, [[{ host: 'a.example' }, 'd']]);
   });
 
-  test.serial(
-    'a client gets the certificate of the name that it asks for, also of one that came a moment ago',
-    async (t) => {
-      const hosts = ['a.example', 'b.example', 'x.wild.example'].map((name) => host(name, rule(name, '/', 'a')));
-      const certificates: Record<string, RoutingTable['certificates'][string]> = {
-        c1: certificateFor('a.example'),
-        c2: certificateFor('*.wild.example'),
-      };
-      const names: ServerName[] = [
-        { name: 'a.example', mode: 'http', certificates: ['c1'] },
-        { name: '*.wild.example', labels: 'one', mode: 'http', certificates: ['c2'] },
-      ];
-      const seen = async (name: string) => (await stand.ask({ host: name, isTls: true })).certificate;
-      await stand.serve(tableOf({ hosts, ends: { a: [a!] }, names, certificates }));
-      t.deepEqual(
-        [await seen('a.example'), await seen('x.wild.example'), await seen('b.example')],
-        ['a.example', '*.wild.example', '*.localhost'],
-      );
-      const more = {
-        names: [
-          { name: 'a.example', mode: 'http', certificates: ['c3'] } as const,
-          names[1]!,
-          { name: 'b.example', mode: 'http', certificates: ['c4'] } as const,
-        ],
-        certificates: { c2: certificates['c2']!, c3: certificateFor('new.a.example'), c4: certificateFor('b.example') },
-      };
-      t.is((await stand.serve(tableOf({ hosts, ends: { a: [a!] }, ...more }))).applied, 'told');
-      t.deepEqual(
-        [await seen('a.example'), await seen('x.wild.example'), await seen('b.example')],
-        ['new.a.example', '*.wild.example', 'b.example'],
-      );
-    },
-  );
+  test.serial('a client gets the certificate for the name it requests, even one that was just added', async (t) => {
+    const hosts = ['a.example', 'b.example', 'x.wild.example'].map((name) => host(name, rule(name, '/', 'a')));
+    const certificates: Record<string, RoutingTable['certificates'][string]> = {
+      c1: certificateFor('a.example'),
+      c2: certificateFor('*.wild.example'),
+    };
+    const names: ServerName[] = [
+      { name: 'a.example', mode: 'http', certificates: ['c1'] },
+      { name: '*.wild.example', labels: 'one', mode: 'http', certificates: ['c2'] },
+    ];
+    const seen = async (name: string) => (await stand.ask({ host: name, isTls: true })).certificate;
+    await stand.serve(tableOf({ hosts, ends: { a: [a!] }, names, certificates }));
+    t.deepEqual(
+      [await seen('a.example'), await seen('x.wild.example'), await seen('b.example')],
+      ['a.example', '*.wild.example', '*.localhost'],
+    );
+    const more = {
+      names: [
+        { name: 'a.example', mode: 'http', certificates: ['c3'] } as const,
+        names[1]!,
+        { name: 'b.example', mode: 'http', certificates: ['c4'] } as const,
+      ],
+      certificates: { c2: certificates['c2']!, c3: certificateFor('new.a.example'), c4: certificateFor('b.example') },
+    };
+    t.is((await stand.serve(tableOf({ hosts, ends: { a: [a!] }, ...more }))).applied, 'told');
+    t.deepEqual(
+      [await seen('a.example'), await seen('x.wild.example'), await seen('b.example')],
+      ['new.a.example', '*.wild.example', 'b.example'],
+    );
+  });
 
   test.serial("a host's own certificate is preferred to one for more names, regardless of key type", async (t) => {
     const hosts = ['rsa.example', 'rsa.localhost', 'x.example'].map((name) => host(name, rule(name, '/', 'a')));
@@ -508,34 +505,37 @@ function run(program: string): void {
     await t.throwsAsync(stand.ask({ host: 'other.test', isTls: true }));
   });
 
-  test.serial('who must have a certificate gets in with a good one alone, by whatever name he comes', async (t) => {
-    const [known, stranger] = [certificateFor('known'), certificateFor('stranger')];
-    const hosts = ['open.example', 'closed.example'].map((name) => host(name, rule(name, '/', 'a')));
-    const scope = 'closed.example';
-    const names: ServerName[] = [
-      { name: 'open.example', mode: 'http', certificates: ['c1'] },
-      { name: scope, mode: 'http', certificates: ['c1'], scope, clients: known.chain },
-    ];
-    const table = tableOf({
-      hosts: [hosts[0]!, { ...hosts[1]!, scope }],
-      ends: { a: [a!] },
-      names,
-      certificates: { c1: certificateFor('*.example') },
-    });
-    t.deepEqual((await stand.serve(table)).refused, []);
-    const ask = (name: string, own?: ProxyCertificate, servername = name) =>
-      stand.ask({
-        host: name,
-        isTls: true,
-        agent: new https.Agent({ servername, ...(own && { cert: own.chain, key: own.key }) }),
+  test.serial(
+    'where a client certificate is required, only a valid one is admitted, under any server name',
+    async (t) => {
+      const [known, stranger] = [certificateFor('known'), certificateFor('stranger')];
+      const hosts = ['open.example', 'closed.example'].map((name) => host(name, rule(name, '/', 'a')));
+      const scope = 'closed.example';
+      const names: ServerName[] = [
+        { name: 'open.example', mode: 'http', certificates: ['c1'] },
+        { name: scope, mode: 'http', certificates: ['c1'], scope, clients: known.chain },
+      ];
+      const table = tableOf({
+        hosts: [hosts[0]!, { ...hosts[1]!, scope }],
+        ends: { a: [a!] },
+        names,
+        certificates: { c1: certificateFor('*.example') },
       });
-    t.is((await ask('open.example')).status, 200);
-    t.is((await ask(scope, known)).status, 200);
-    await t.throwsAsync(ask(scope));
-    await t.throwsAsync(ask(scope, stranger));
-    t.is((await ask(scope, undefined, 'open.example')).status, 421);
-    t.is((await ask(scope, undefined, 'other.test')).status, 421);
-  });
+      t.deepEqual((await stand.serve(table)).refused, []);
+      const ask = (name: string, own?: ProxyCertificate, servername = name) =>
+        stand.ask({
+          host: name,
+          isTls: true,
+          agent: new https.Agent({ servername, ...(own && { cert: own.chain, key: own.key }) }),
+        });
+      t.is((await ask('open.example')).status, 200);
+      t.is((await ask(scope, known)).status, 200);
+      await t.throwsAsync(ask(scope));
+      await t.throwsAsync(ask(scope, stranger));
+      t.is((await ask(scope, undefined, 'open.example')).status, 421);
+      t.is((await ask(scope, undefined, 'other.test')).status, 421);
+    },
+  );
 
   test.serial(
     'a name far below a wildcard, for which HAProxy asks for no certificate, opens none of its hosts',

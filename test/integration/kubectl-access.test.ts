@@ -115,36 +115,39 @@ check('webhooks, policies and devices are stored, shown, described and explained
   await k.ok(`delete validatingwebhookconfiguration,validatingadmissionpolicy,deviceclass ${name}`);
 });
 
-check('a Secret for a service account gets a token, which ends with it', async (t, { k, namespace, troupe }) => {
-  await k.ok('create serviceaccount robot');
-  const metadata = { name: 'robot', annotations: { 'kubernetes.io/service-account.name': 'robot' } };
-  await k.apply({ apiVersion: 'v1', kind: 'Secret', metadata, type: 'kubernetes.io/service-account-token' });
-  const { data } = await until(
-    () => k.get('secret robot'),
-    (secret) => Boolean(secret.data?.token),
-  );
-  t.is(Buffer.from(data.namespace, 'base64').toString(), namespace);
-  const token = Buffer.from(data.token, 'base64').toString();
-  const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
-  const statusOf = async () =>
-    (await rawApi(troupe.kubeconfig)('POST', '/apis/authentication.k8s.io/v1/tokenreviews', JSON.stringify(review)))
-      .body.status;
-  t.is((await statusOf()).user.username, `system:serviceaccount:${namespace}:robot`);
-  await until(
-    () => k.get('secret robot'),
-    (secret) => secret.metadata.labels?.['kubernetes.io/legacy-token-last-used'] !== undefined,
-  );
-  await k.ok('label secret robot kubernetes.io/legacy-token-invalid-since=2026-01-01');
-  t.falsy((await statusOf()).authenticated);
-  await k.ok('label secret robot kubernetes.io/legacy-token-invalid-since-');
-  t.true((await statusOf()).authenticated);
-  await k.ok('delete serviceaccount robot');
-  await until(
-    () => k.ok('get secrets -o name'),
-    (names) => names === '',
-  );
-  t.falsy((await statusOf()).authenticated);
-});
+check(
+  'a Secret for a service account gets a token, which is valid only while it exists',
+  async (t, { k, namespace, troupe }) => {
+    await k.ok('create serviceaccount robot');
+    const metadata = { name: 'robot', annotations: { 'kubernetes.io/service-account.name': 'robot' } };
+    await k.apply({ apiVersion: 'v1', kind: 'Secret', metadata, type: 'kubernetes.io/service-account-token' });
+    const { data } = await until(
+      () => k.get('secret robot'),
+      (secret) => Boolean(secret.data?.token),
+    );
+    t.is(Buffer.from(data.namespace, 'base64').toString(), namespace);
+    const token = Buffer.from(data.token, 'base64').toString();
+    const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
+    const statusOf = async () =>
+      (await rawApi(troupe.kubeconfig)('POST', '/apis/authentication.k8s.io/v1/tokenreviews', JSON.stringify(review)))
+        .body.status;
+    t.is((await statusOf()).user.username, `system:serviceaccount:${namespace}:robot`);
+    await until(
+      () => k.get('secret robot'),
+      (secret) => secret.metadata.labels?.['kubernetes.io/legacy-token-last-used'] !== undefined,
+    );
+    await k.ok('label secret robot kubernetes.io/legacy-token-invalid-since=2026-01-01');
+    t.falsy((await statusOf()).authenticated);
+    await k.ok('label secret robot kubernetes.io/legacy-token-invalid-since-');
+    t.true((await statusOf()).authenticated);
+    await k.ok('delete serviceaccount robot');
+    await until(
+      () => k.ok('get secrets -o name'),
+      (names) => names === '',
+    );
+    t.falsy((await statusOf()).authenticated);
+  },
+);
 
 check('a ClusterRole that aggregates others has their rules', async (t, { k, namespace }) => {
   const [whole, part] = [`${namespace}-whole`, `${namespace}-part`];

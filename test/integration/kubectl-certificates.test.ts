@@ -43,43 +43,46 @@ check('the holder of an issued certificate has the permissions of its groups', a
   t.is(await k.ok(['get', 'pods', ...anna]), '');
 });
 
-check('a bootstrap token says who somebody is, signs cluster-info, and goes when it ends', async (t, { k, troupe }) => {
-  const [id, secret] = ['abcdef', '0123456789abcdef'];
-  const expiringIn = (ms: number) => ({ expiration: new Date(Date.now() + ms).toISOString() });
-  const usages = { 'usage-bootstrap-authentication': 'true', 'usage-bootstrap-signing': 'true' };
-  await k.in('kube-system').apply({
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: `bootstrap-token-${id}` },
-    type: 'bootstrap.kubernetes.io/token',
-    stringData: { 'token-id': id, 'token-secret': secret, ...expiringIn(3_600_000), ...usages },
-  });
-  const ask = async (token: string) => {
-    const options = { anonymous: true, headers: { authorization: `Bearer ${token}` } };
-    const answer = await rawApi(troupe.kubeconfig)(
-      'POST',
-      '/apis/authentication.k8s.io/v1/selfsubjectreviews',
-      '{}',
-      options,
+check(
+  'a bootstrap token authenticates, signs cluster-info, and is deleted when it expires',
+  async (t, { k, troupe }) => {
+    const [id, secret] = ['abcdef', '0123456789abcdef'];
+    const expiringIn = (ms: number) => ({ expiration: new Date(Date.now() + ms).toISOString() });
+    const usages = { 'usage-bootstrap-authentication': 'true', 'usage-bootstrap-signing': 'true' };
+    await k.in('kube-system').apply({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: `bootstrap-token-${id}` },
+      type: 'bootstrap.kubernetes.io/token',
+      stringData: { 'token-id': id, 'token-secret': secret, ...expiringIn(3_600_000), ...usages },
+    });
+    const ask = async (token: string) => {
+      const options = { anonymous: true, headers: { authorization: `Bearer ${token}` } };
+      const answer = await rawApi(troupe.kubeconfig)(
+        'POST',
+        '/apis/authentication.k8s.io/v1/selfsubjectreviews',
+        '{}',
+        options,
+      );
+      return answer.status === 201 ? answer.body.status.userInfo : answer.status;
+    };
+    t.like(await ask(`${id}.${secret}`), {
+      username: `system:bootstrap:${id}`,
+      groups: ['system:bootstrappers', 'system:authenticated'],
+    });
+    t.is(await ask(`${id}.0123456789abcdee`), 401);
+    const review = JSON.stringify({ spec: { token: `${id}.${secret}` } });
+    const reviewed = await rawApi(troupe.kubeconfig)('POST', '/apis/authentication.k8s.io/v1/tokenreviews', review);
+    t.like(reviewed.body.status, { authenticated: true, user: { username: `system:bootstrap:${id}` } });
+    const info = () => k.in('kube-public').get('configmap cluster-info');
+    await until(info, ({ data }) => data[`jws-kubeconfig-${id}`]);
+    const patch = JSON.stringify({ stringData: expiringIn(3_000) });
+    await k.in('kube-system').ok(['patch', 'secret', `bootstrap-token-${id}`, '-p', patch]);
+    await until(info, ({ data }) => data[`jws-kubeconfig-${id}`] === undefined);
+    await until(
+      () => k.in('kube-system').run(`get secret bootstrap-token-${id}`),
+      ({ stderr }) => stderr.includes('NotFound'),
     );
-    return answer.status === 201 ? answer.body.status.userInfo : answer.status;
-  };
-  t.like(await ask(`${id}.${secret}`), {
-    username: `system:bootstrap:${id}`,
-    groups: ['system:bootstrappers', 'system:authenticated'],
-  });
-  t.is(await ask(`${id}.0123456789abcdee`), 401);
-  const review = JSON.stringify({ spec: { token: `${id}.${secret}` } });
-  const reviewed = await rawApi(troupe.kubeconfig)('POST', '/apis/authentication.k8s.io/v1/tokenreviews', review);
-  t.like(reviewed.body.status, { authenticated: true, user: { username: `system:bootstrap:${id}` } });
-  const info = () => k.in('kube-public').get('configmap cluster-info');
-  await until(info, ({ data }) => data[`jws-kubeconfig-${id}`]);
-  const patch = JSON.stringify({ stringData: expiringIn(3_000) });
-  await k.in('kube-system').ok(['patch', 'secret', `bootstrap-token-${id}`, '-p', patch]);
-  await until(info, ({ data }) => data[`jws-kubeconfig-${id}`] === undefined);
-  await until(
-    () => k.in('kube-system').run(`get secret bootstrap-token-${id}`),
-    ({ stderr }) => stderr.includes('NotFound'),
-  );
-  t.is(await ask(`${id}.${secret}`), 401);
-});
+    t.is(await ask(`${id}.${secret}`), 401);
+  },
+);

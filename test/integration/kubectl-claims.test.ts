@@ -58,17 +58,14 @@ check('a claim that a local directory cannot satisfy is rejected, with the reaso
   t.regex(described, /failed to provision volume with StorageClass "standard": .*cannot be ReadWriteMany/);
 });
 
-check(
-  'whoever deletes the default class, or has another one, keeps his way after a new start',
-  async (t, { k, troupe }) => {
-    await k.ok('delete sc standard');
-    await troupe.restartGateway();
-    await k.apply(aClaim('late'));
-    const described = await until(
-      () => k.ok('describe pvc late'),
-      (text) => text.includes('FailedBinding'),
-    );
-    t.regex(described, /no persistent volumes available for this claim and no storage class is set/);
-    t.is(await k.ok('get sc -o name'), '');
-  },
-);
+check('a deleted or replaced default class stays that way after a restart', async (t, { k, troupe }) => {
+  await k.ok('delete sc standard');
+  await troupe.restartGateway();
+  await k.apply(aClaim('late'));
+  const described = await until(
+    () => k.ok('describe pvc late'),
+    (text) => text.includes('FailedBinding'),
+  );
+  t.regex(described, /no persistent volumes available for this claim and no storage class is set/);
+  t.is(await k.ok('get sc -o name'), '');
+});

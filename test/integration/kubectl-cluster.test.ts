@@ -93,24 +93,27 @@ check(
   },
 );
 
-check('a NoSchedule taint keeps pods away, a NoExecute taint sends them away, tolerations help', async (t, { k }) => {
-  t.is(await k.ok('taint node node-3 test=x:NoSchedule'), 'node/node-3 tainted\n');
-  const tolerations = [{ key: 'test', operator: 'Exists' }];
-  await k.apply(
-    aDeployment('web', { replicas: 6 }),
-    aDeployment('tough', { replicas: 6, pod: { tolerations, nodeSelector: { 'kubernetes.io/hostname': 'node-3' } } }),
-  );
-  for (const name of ['web', 'tough']) await k.ok(`rollout status deploy/${name} --timeout=30s`);
-  t.false(nodesOf(await k.get('pods -l app=web')).includes('node-3'));
-  t.deepEqual(nodesOf(await k.get('pods -l app=tough')), Array(6).fill('node-3'));
-  t.is(await k.ok('taint node node-1 test=x:NoExecute'), 'node/node-1 tainted\n');
-  await until(
-    () => k.get('pods -l app=web'),
-    (list) => list.items.length === 6 && nodesOf(list).every((node) => node === 'node-2'),
-  );
-  t.is(await k.ok('taint node node-1 node-3 test-'), 'node/node-1 untainted\nnode/node-3 untainted\n');
-  t.is((await k.get('node node-1')).spec.taints, undefined);
-});
+check(
+  'a NoSchedule taint repels pods, a NoExecute taint evicts them, and tolerations exempt them',
+  async (t, { k }) => {
+    t.is(await k.ok('taint node node-3 test=x:NoSchedule'), 'node/node-3 tainted\n');
+    const tolerations = [{ key: 'test', operator: 'Exists' }];
+    await k.apply(
+      aDeployment('web', { replicas: 6 }),
+      aDeployment('tough', { replicas: 6, pod: { tolerations, nodeSelector: { 'kubernetes.io/hostname': 'node-3' } } }),
+    );
+    for (const name of ['web', 'tough']) await k.ok(`rollout status deploy/${name} --timeout=30s`);
+    t.false(nodesOf(await k.get('pods -l app=web')).includes('node-3'));
+    t.deepEqual(nodesOf(await k.get('pods -l app=tough')), Array(6).fill('node-3'));
+    t.is(await k.ok('taint node node-1 test=x:NoExecute'), 'node/node-1 tainted\n');
+    await until(
+      () => k.get('pods -l app=web'),
+      (list) => list.items.length === 6 && nodesOf(list).every((node) => node === 'node-2'),
+    );
+    t.is(await k.ok('taint node node-1 node-3 test-'), 'node/node-1 untainted\nnode/node-3 untainted\n');
+    t.is((await k.get('node node-1')).spec.taints, undefined);
+  },
+);
 
 check("requests never exceed a node's capacity, and describe node adds them up", async (t, { k }) => {
   const { allocatable } = (await k.get('node node-1')).status;

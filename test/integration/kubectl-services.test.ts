@@ -56,18 +56,15 @@ check('Ingresses and NetworkPolicies are created, listed, described and explaine
   t.regex(await k.ok('explain ingress.spec.rules.http.paths'), /FIELDS:\n[^]*pathType\s+<string> -required-/);
 });
 
-check(
-  'what a cluster has from its first start is there, and Endpoints are said to be of the past',
-  async (t, { k }) => {
-    const d = k.in('default');
-    t.regex(await d.ok('get svc kubernetes'), /\nkubernetes +ClusterIP +10\.96\.0\.1 +<none> +443\/TCP +/);
-    t.regex(await d.ok('get servicecidr'), /\nkubernetes +10\.96\.0\.0\/12 +/);
-    const { stderr } = await d.run('get endpoints kubernetes');
-    t.is(stderr, 'Warning: v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice\n');
-    t.regex(await d.ok('get flowschemas'), /\ncatch-all +catch-all +10000 +ByUser +/);
-    t.regex(await d.ok('get prioritylevelconfigurations'), /\nsystem +Limited +30 +64 +6 +50 +/);
-  },
-);
+check('the default objects of a new cluster exist, and Endpoints get a deprecation warning', async (t, { k }) => {
+  const d = k.in('default');
+  t.regex(await d.ok('get svc kubernetes'), /\nkubernetes +ClusterIP +10\.96\.0\.1 +<none> +443\/TCP +/);
+  t.regex(await d.ok('get servicecidr'), /\nkubernetes +10\.96\.0\.0\/12 +/);
+  const { stderr } = await d.run('get endpoints kubernetes');
+  t.is(stderr, 'Warning: v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice\n');
+  t.regex(await d.ok('get flowschemas'), /\ncatch-all +catch-all +10000 +ByUser +/);
+  t.regex(await d.ok('get prioritylevelconfigurations'), /\nsystem +Limited +30 +64 +6 +50 +/);
+});
 
 check(
   'a Service over running pods has an EndpointSlice and Endpoints with their addresses, which follow them',

@@ -43,24 +43,21 @@ const becomes = (isReached: boolean, ask: () => Promise<boolean>) => until(ask, 
 
 const web = { podSelector: { matchLabels: { app: 'web' } } };
 
-check(
-  'a pod that a policy selects is reached by whom it lets in alone, at the ports that it names',
-  async (t, { k }) => {
-    await k.apply(aPod('web', serve), aPod('friend', idle), aPod('other', idle));
-    await ready(k);
-    const address = await addressOf(k, 'web');
-    await becomes(true, () => reaches(k, 'other', address));
-    const from = [{ podSelector: { matchLabels: { app: 'friend' } } }];
-    await k.apply(aPolicy('web', { ...web, ingress: [{ from, ports: [{ port: 'http' }] }] }));
-    await becomes(false, () => reaches(k, 'other', address));
-    t.true(await connects(k, 'friend', address));
-    t.false(await reaches(k, 'friend', address, 9_090));
-    await k.ok('label pod other app=friend --overwrite');
-    await becomes(true, () => reaches(k, 'other', address));
-    await k.ok('delete networkpolicy web');
-    await becomes(true, () => reaches(k, 'friend', address, 9_090));
-  },
-);
+check('a pod selected by a policy is reachable only by the allowed peers, on the listed ports', async (t, { k }) => {
+  await k.apply(aPod('web', serve), aPod('friend', idle), aPod('other', idle));
+  await ready(k);
+  const address = await addressOf(k, 'web');
+  await becomes(true, () => reaches(k, 'other', address));
+  const from = [{ podSelector: { matchLabels: { app: 'friend' } } }];
+  await k.apply(aPolicy('web', { ...web, ingress: [{ from, ports: [{ port: 'http' }] }] }));
+  await becomes(false, () => reaches(k, 'other', address));
+  t.true(await connects(k, 'friend', address));
+  t.false(await reaches(k, 'friend', address, 9_090));
+  await k.ok('label pod other app=friend --overwrite');
+  await becomes(true, () => reaches(k, 'other', address));
+  await k.ok('delete networkpolicy web');
+  await becomes(true, () => reaches(k, 'friend', address, 9_090));
+});
 
 check(
   'namespaces are let in by their labels, and their pods behind a Service too',

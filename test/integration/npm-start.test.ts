@@ -99,26 +99,29 @@ test.serial('`npm stop` stops what `npm start` started', async (t) => {
   t.deepEqual(await ended, [0, null]);
 });
 
-test.serial('the small client does nothing where npm took a flag that says where or whether', async (t) => {
-  const { data } = await npmStart(t);
-  const settings = path.join(data, 'npmrc');
-  // The npm that runs the tests hands its own configuration on, which is not that of this user.
-  const configuration = { npm_config_userconfig: settings, npm_config_yes: undefined };
-  const env = { KUBECONFIG: path.join(data, 'admin.kubeconfig'), ...configuration };
-  const created = npmRun('run k -- create job kept --image=busybox:1', env);
-  t.is(created.status, 0, created.stderr);
-  for (const [flag, value] of [
-    ['-n', ' shop'],
-    ['--namespace', '=shop'],
-  ])
-    t.regex(
-      npmRun(`run k delete job kept ${flag}${value}`, env).stderr,
-      new RegExp(`npm consumed ${flag}, so nothing was done`),
-    );
-  t.regex(npmRun('run k apply --dry-run -- -f deploy/examples/hello.yaml', env).stderr, /npm consumed --dry-run, so/);
-  t.regex(npmRun('run k get pods -A', env).stderr, /npm consumed -A, so nothing was done/);
-  writeFileSync(settings, 'yes=false\nforce=true\n');
-  const listed = npmRun('run k get jobs,deployments', env);
-  t.regex(listed.stdout, /kept/, "npm's configuration is no lost flag");
-  t.notRegex(listed.stdout, /hello/);
-});
+test.serial(
+  'the built-in client does nothing if npm consumed a flag that selects the target or a dry run',
+  async (t) => {
+    const { data } = await npmStart(t);
+    const settings = path.join(data, 'npmrc');
+    // The npm that runs the tests hands its own configuration on, which is not that of this user.
+    const configuration = { npm_config_userconfig: settings, npm_config_yes: undefined };
+    const env = { KUBECONFIG: path.join(data, 'admin.kubeconfig'), ...configuration };
+    const created = npmRun('run k -- create job kept --image=busybox:1', env);
+    t.is(created.status, 0, created.stderr);
+    for (const [flag, value] of [
+      ['-n', ' shop'],
+      ['--namespace', '=shop'],
+    ])
+      t.regex(
+        npmRun(`run k delete job kept ${flag}${value}`, env).stderr,
+        new RegExp(`npm consumed ${flag}, so nothing was done`),
+      );
+    t.regex(npmRun('run k apply --dry-run -- -f deploy/examples/hello.yaml', env).stderr, /npm consumed --dry-run, so/);
+    t.regex(npmRun('run k get pods -A', env).stderr, /npm consumed -A, so nothing was done/);
+    writeFileSync(settings, 'yes=false\nforce=true\n');
+    const listed = npmRun('run k get jobs,deployments', env);
+    t.regex(listed.stdout, /kept/, "npm's configuration is no lost flag");
+    t.notRegex(listed.stdout, /hello/);
+  },
+);

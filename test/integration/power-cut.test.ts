@@ -65,22 +65,19 @@ const LATER_LIVES: readonly ProcessSpec[] = [
 ];
 
 for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-  check(
-    `whatever a power cut leaves, acknowledged commits are in it and the store goes on (seed ${seed})`,
-    async (t) => {
-      t.timeout(deadlineFor(280_000));
-      const options = { strace, seed, nowMs: NOW_MS };
-      const first = await record({ ...options, root: newFolder(t), lives: FIRST_LIVES });
-      const { sample } = await isWhole(t, first, { seed, imagesMax: IMAGES });
-      if (!sample) return t.fail('no sound image');
-      // What the cut left is where the next lives begin, and theirs may be cut too.
-      const root = newFolder(t);
-      mkdirSync(join(root, 'data'));
-      writeImage(sample, join(root, 'data', 'store'));
-      const later = await record({ ...options, root, lives: LATER_LIVES });
-      await isWhole(t, later, { seed, imagesMax: IMAGES / 2 });
-    },
-  );
+  check(`after any power cut, acknowledged commits exist and the store keeps working (seed ${seed})`, async (t) => {
+    t.timeout(deadlineFor(280_000));
+    const options = { strace, seed, nowMs: NOW_MS };
+    const first = await record({ ...options, root: newFolder(t), lives: FIRST_LIVES });
+    const { sample } = await isWhole(t, first, { seed, imagesMax: IMAGES });
+    if (!sample) return t.fail('no sound image');
+    // What the cut left is where the next lives begin, and theirs may be cut too.
+    const root = newFolder(t);
+    mkdirSync(join(root, 'data'));
+    writeImage(sample, join(root, 'data', 'store'));
+    const later = await record({ ...options, root, lives: LATER_LIVES });
+    await isWhole(t, later, { seed, imagesMax: IMAGES / 2 });
+  });
 
   // The state that a start finds must stay whole until what the start wrote is flushed, also under two transactions more.
   check(`a power cut during a start leaves what was there before (seed ${seed})`, async (t) => {

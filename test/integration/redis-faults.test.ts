@@ -41,47 +41,44 @@ async function writeMany(store: RedisStore, token: OwnerToken, name: string, cou
 
 const head = async (store: RedisStore) => (await store.newest([TYPE])).get(TYPE)!;
 
-real(
-  'another server process is answered with nothing but a wish for a raise, and after it everything goes on',
-  async (t) => {
-    const server = await startRedis(t);
-    const store = await openStore(t, server);
-    const events: LinkEvent['kind'][] = [];
-    store.onConnection(({ kind }) => void events.push(kind));
-    const token = await owned(store, 'host-a~1');
-    await revisionOf(store, put(token, 'a', 0));
-    await store.setGuards(
-      TYPE,
-      new Map([
-        ['closed/u', 'yes'],
-        ['node/n', 'b'],
-      ]),
-    );
-    await server.restart();
-    await waitFor(() => store.connected);
-    // Each try in vain tells of the loss again.
-    const told = events.filter((event, i) => event !== 'lost' || events[i + 1] !== 'lost');
-    t.deepEqual(told, ['lost', 'connected', 'run-id-changed']);
+real('a new server process first requires a generation bump, after which everything continues', async (t) => {
+  const server = await startRedis(t);
+  const store = await openStore(t, server);
+  const events: LinkEvent['kind'][] = [];
+  store.onConnection(({ kind }) => void events.push(kind));
+  const token = await owned(store, 'host-a~1');
+  await revisionOf(store, put(token, 'a', 0));
+  await store.setGuards(
+    TYPE,
+    new Map([
+      ['closed/u', 'yes'],
+      ['node/n', 'b'],
+    ]),
+  );
+  await server.restart();
+  await waitFor(() => store.connected);
+  // Each try in vain tells of the loss again.
+  const told = events.filter((event, i) => event !== 'lost' || events[i + 1] !== 'lost');
+  t.deepEqual(told, ['lost', 'connected', 'run-id-changed']);
 
-    t.true((await head(store)).raiseDue);
-    t.is((await commitOne(store, put(token, 'b', 0))).kind, 'generation');
-    t.is((await store.claim(TYPE, [0], 'host-a~2')).size, 0);
-    await t.throwsAsync(store.setGuards(TYPE, new Map([['node/n', 'c']])), { instanceOf: GenerationBumpNeededError });
-    await Promise.all([store.raise([TYPE], 0), store.raise([TYPE], 0)]);
+  t.true((await head(store)).raiseDue);
+  t.is((await commitOne(store, put(token, 'b', 0))).kind, 'generation');
+  t.is((await store.claim(TYPE, [0], 'host-a~2')).size, 0);
+  await t.throwsAsync(store.setGuards(TYPE, new Map([['node/n', 'c']])), { instanceOf: GenerationBumpNeededError });
+  await Promise.all([store.raise([TYPE], 0), store.raise([TYPE], 0)]);
 
-    const { raiseDue, storeGeneration, revision } = await head(store);
-    t.deepEqual([raiseDue, revision], [undefined, 2]);
-    t.deepEqual(await store.generations(TYPE), [{ storeGeneration, startedAfter: 2 }]);
-    t.true(storeGeneration > 470_000, 'at least the minutes since 2026');
-    t.deepEqual(await store.owner(TYPE, 0), { token: undefined, leaseEnded: true, last: 'host-a~1' });
-    t.is(await store.guard(TYPE, 'closed/u'), 'yes');
-    t.is(await store.guard(TYPE, 'node/n'), null);
-    t.is((await commitOne(store, put(token, 'b', 0))).kind, 'not-owner');
-    const renewed = await owned(store, 'host-a~2');
-    t.deepEqual(renewed, { storeGeneration, epoch: token.epoch + 1, incarnation: 'host-a~2' });
-    t.is(await revisionOf(store, put(renewed, 'b', 0)), 3);
-  },
-);
+  const { raiseDue, storeGeneration, revision } = await head(store);
+  t.deepEqual([raiseDue, revision], [undefined, 2]);
+  t.deepEqual(await store.generations(TYPE), [{ storeGeneration, startedAfter: 2 }]);
+  t.true(storeGeneration > 470_000, 'at least the minutes since 2026');
+  t.deepEqual(await store.owner(TYPE, 0), { token: undefined, leaseEnded: true, last: 'host-a~1' });
+  t.is(await store.guard(TYPE, 'closed/u'), 'yes');
+  t.is(await store.guard(TYPE, 'node/n'), null);
+  t.is((await commitOne(store, put(token, 'b', 0))).kind, 'not-owner');
+  const renewed = await owned(store, 'host-a~2');
+  t.deepEqual(renewed, { storeGeneration, epoch: token.epoch + 1, incarnation: 'host-a~2' });
+  t.is(await revisionOf(store, put(renewed, 'b', 0)), 3);
+});
 
 real('a generation bump exceeds what its caller has seen, and keeps the last 64 generations', async (t) => {
   const server = await startRedis(t);
@@ -96,51 +93,45 @@ real('a generation bump exceeds what its caller has seen, and keeps the last 64 
   t.is(generations.at(-1)?.storeGeneration, 9_000_001 + 35);
 });
 
-real(
-  'a type that is new on a server the cluster was not born on begins with no number of a lost former one',
-  async (t) => {
-    const server = await startRedis(t);
-    const store = await openStore(t, server);
-    const born = await owned(store, 'a~1', 0, 'widgets.example.com');
-    t.is(born.storeGeneration, 0);
-    const length = server.appendedBytes();
-    await owned(store, 'a~1', 0, 'gadgets.example.com');
-    await server.kill();
-    server.cutAppendFile(length);
-    await server.start();
-    await waitFor(() => store.connected);
-    t.deepEqual(await store.types(), ['widgets.example.com']);
-    await store.raise(['gadgets.example.com'], 8_000_000);
-    const again = await owned(store, 'a~2', 0, 'gadgets.example.com');
-    t.is(again.storeGeneration, 8_000_001);
-    t.deepEqual(await store.generations('gadgets.example.com'), [{ storeGeneration: 8_000_001, startedAfter: 0 }]);
-    const other = await owned(store, 'a~2', 0, 'others.example.com');
-    t.true(other.storeGeneration > 470_000);
-  },
-);
+real('a new type on a replacement server reuses no revision of a lost predecessor', async (t) => {
+  const server = await startRedis(t);
+  const store = await openStore(t, server);
+  const born = await owned(store, 'a~1', 0, 'widgets.example.com');
+  t.is(born.storeGeneration, 0);
+  const length = server.appendedBytes();
+  await owned(store, 'a~1', 0, 'gadgets.example.com');
+  await server.kill();
+  server.cutAppendFile(length);
+  await server.start();
+  await waitFor(() => store.connected);
+  t.deepEqual(await store.types(), ['widgets.example.com']);
+  await store.raise(['gadgets.example.com'], 8_000_000);
+  const again = await owned(store, 'a~2', 0, 'gadgets.example.com');
+  t.is(again.storeGeneration, 8_000_001);
+  t.deepEqual(await store.generations('gadgets.example.com'), [{ storeGeneration: 8_000_001, startedAfter: 0 }]);
+  const other = await owned(store, 'a~2', 0, 'others.example.com');
+  t.true(other.storeGeneration > 470_000);
+});
 
-real(
-  'an append-only file that was cut back loses exactly its suffix, and no resourceVersion comes twice',
-  async (t) => {
-    const server = await startRedis(t);
-    const store = await openStore(t, server);
-    const token = await owned(store, 'a~1');
-    const kept = await writeMany(store, token, 'kept', 20);
-    const length = server.appendedBytes();
-    const lost = await writeMany(store, token, 'lost', 20);
-    await server.kill();
-    server.cutAppendFile(length + 40); // In the middle of a commit, which must vanish whole.
-    await server.start();
-    await waitFor(() => store.connected);
-    await store.raise(await store.types(), 0);
-    t.deepEqual((await loadAll(store)).map(({ key }) => key).sort(), kept.map((_, i) => `kept${i}`).sort());
-    t.is((await logAfter(store, 0)).length, 21);
-    t.is((await store.generations(TYPE))[0]?.startedAfter, 21);
-    const later = await writeMany(store, await owned(store, 'a~2'), 'later', 20);
-    t.is(new Set([...kept, ...lost, ...later]).size, 60);
-    t.is(await newestRevision(store), 41);
-  },
-);
+real('a truncated append-only file loses exactly its suffix, and no resourceVersion is reused', async (t) => {
+  const server = await startRedis(t);
+  const store = await openStore(t, server);
+  const token = await owned(store, 'a~1');
+  const kept = await writeMany(store, token, 'kept', 20);
+  const length = server.appendedBytes();
+  const lost = await writeMany(store, token, 'lost', 20);
+  await server.kill();
+  server.cutAppendFile(length + 40); // In the middle of a commit, which must vanish whole.
+  await server.start();
+  await waitFor(() => store.connected);
+  await store.raise(await store.types(), 0);
+  t.deepEqual((await loadAll(store)).map(({ key }) => key).sort(), kept.map((_, i) => `kept${i}`).sort());
+  t.is((await logAfter(store, 0)).length, 21);
+  t.is((await store.generations(TYPE))[0]?.startedAfter, 21);
+  const later = await writeMany(store, await owned(store, 'a~2'), 'later', 20);
+  t.is(new Set([...kept, ...lost, ...later]).size, 60);
+  t.is(await newestRevision(store), 41);
+});
 
 real('restoring a backup twice, with writes in between, reuses no resourceVersion', async (t) => {
   const server = await startRedis(t);
@@ -224,43 +215,43 @@ real('the store does not wait for a primary whose address moved to another machi
   await waitFor(async () => (await head(store).catch(() => ({ raiseDue: false }))).raiseDue === true);
 });
 
-real('while the server is away nothing is sent, nobody waits, and the store comes back by itself', async (t) => {
-  const server = await startRedis(t);
-  const store = await openStore(t, server);
-  const token = await owned(store, 'a~1');
-  await server.kill();
-  await waitFor(() => !store.connected);
-  await t.throwsAsync(commitOne(store, put(token, 'a', 0)), { instanceOf: StoreUnavailableError });
-  await t.throwsAsync(store.newest([TYPE]), { instanceOf: StoreUnavailableError });
-  await t.throwsAsync(loadAll(store), { instanceOf: StoreUnavailableError });
-  await server.start();
-  await waitFor(() => store.connected);
-  await store.raise([TYPE], 0);
-  t.is(await revisionOf(store, put(await owned(store, 'a~1'), 'a', 0)), 2);
-});
-
 real(
-  'a commit without an answer is unknown; a renewed claim settles it, and the record of asks tells how',
+  'while the server is unavailable nothing is sent, no caller waits, and the store recovers by itself',
   async (t) => {
     const server = await startRedis(t);
-    const store = await openStore(t, server, { answerMaxMs: 2_000 });
+    const store = await openStore(t, server);
     const token = await owned(store, 'a~1');
-    for (let round = 0; round < 5; round++) {
-      const held = (await store.owner(TYPE, 0)).token as OwnerToken;
-      server.freeze();
-      const error = await t.throwsAsync(commitOne(store, put(held, `k${round}`, 0, 'x', { askId: `ask-${round}` })));
-      t.true(error instanceof UnknownOutcomeError, String(error));
-      server.thaw();
-      await waitFor(() => store.connected);
-      const renewed = await owned(store, 'a~1');
-      t.true(renewed.epoch > held.epoch);
-      const done = (await store.asks(TYPE, [0])).some(({ askId }) => askId === `ask-${round}`);
-      t.is((await store.get(TYPE, `k${round}`)) !== undefined, done);
-      t.is((await commitOne(store, put(held, `late${round}`, 0))).kind, 'not-owner');
-    }
-    t.is(token.epoch, 1);
+    await server.kill();
+    await waitFor(() => !store.connected);
+    await t.throwsAsync(commitOne(store, put(token, 'a', 0)), { instanceOf: StoreUnavailableError });
+    await t.throwsAsync(store.newest([TYPE]), { instanceOf: StoreUnavailableError });
+    await t.throwsAsync(loadAll(store), { instanceOf: StoreUnavailableError });
+    await server.start();
+    await waitFor(() => store.connected);
+    await store.raise([TYPE], 0);
+    t.is(await revisionOf(store, put(await owned(store, 'a~1'), 'a', 0)), 2);
   },
 );
+
+real('an unanswered commit is unknown; a renewed claim settles it, and the ask records show the outcome', async (t) => {
+  const server = await startRedis(t);
+  const store = await openStore(t, server, { answerMaxMs: 2_000 });
+  const token = await owned(store, 'a~1');
+  for (let round = 0; round < 5; round++) {
+    const held = (await store.owner(TYPE, 0)).token as OwnerToken;
+    server.freeze();
+    const error = await t.throwsAsync(commitOne(store, put(held, `k${round}`, 0, 'x', { askId: `ask-${round}` })));
+    t.true(error instanceof UnknownOutcomeError, String(error));
+    server.thaw();
+    await waitFor(() => store.connected);
+    const renewed = await owned(store, 'a~1');
+    t.true(renewed.epoch > held.epoch);
+    const done = (await store.asks(TYPE, [0])).some(({ askId }) => askId === `ask-${round}`);
+    t.is((await store.get(TYPE, `k${round}`)) !== undefined, done);
+    t.is((await commitOne(store, put(held, `late${round}`, 0))).kind, 'not-owner');
+  }
+  t.is(token.epoch, 1);
+});
 
 real(
   'with replicas that must confirm, silence makes a commit unknown, and nothing is admitted until they confirm again',
@@ -295,26 +286,23 @@ real('a server whose scripts were flushed gets them again, and no answer is lost
   t.is((await logAfter(store, 0)).length, 4);
 });
 
-real(
-  'a server that comes back without the cluster, or as another one, is neither written to nor believed',
-  async (t) => {
-    const server = await startRedis(t);
-    const store = await openStore(t, server);
-    const token = await owned(store, 'a~1');
-    await revisionOf(store, put(token, 'a', 0));
-    await server.kill();
-    const empty = mkdtempSync(join(tmpdir(), 'troupe-empty-'));
-    t.teardown(() => rmSync(empty, { recursive: true }));
-    server.restore(empty);
-    await server.start();
-    await waitFor(() => store.connected);
-    const gone = { instanceOf: StoreUnavailableError, message: /now has no cluster named test: restore a backup/ };
-    await t.throwsAsync(store.newest([TYPE]), gone);
-    await t.throwsAsync(store.raise([TYPE], 0), gone);
-    await t.throwsAsync(store.claim(TYPE, [0], 'a~2'), gone);
-    t.deepEqual(await server.control.keys('*'), []);
-  },
-);
+real('a server that returns without the cluster, or with another one, is neither written to nor trusted', async (t) => {
+  const server = await startRedis(t);
+  const store = await openStore(t, server);
+  const token = await owned(store, 'a~1');
+  await revisionOf(store, put(token, 'a', 0));
+  await server.kill();
+  const empty = mkdtempSync(join(tmpdir(), 'troupe-empty-'));
+  t.teardown(() => rmSync(empty, { recursive: true }));
+  server.restore(empty);
+  await server.start();
+  await waitFor(() => store.connected);
+  const gone = { instanceOf: StoreUnavailableError, message: /now has no cluster named test: restore a backup/ };
+  await t.throwsAsync(store.newest([TYPE]), gone);
+  await t.throwsAsync(store.raise([TYPE], 0), gone);
+  await t.throwsAsync(store.claim(TYPE, [0], 'a~2'), gone);
+  t.deepEqual(await server.control.keys('*'), []);
+});
 
 real('stale data of a demoted primary is not returned', async (t) => {
   const server = await startRedis(t);

@@ -70,22 +70,25 @@ check('a Service routes another pod, the host and one of its own pods to both po
   t.true(pods.includes(await dialled(address, 80)));
 });
 
-check('where nobody serves a client is refused at once, and served as soon as somebody does', async (t, { k }) => {
-  await k.apply(aService('late', { type: 'NodePort' }), aPod('client', idle));
-  await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
-  const address = await addressOf(k, 'late');
-  t.is(await dialled(address, 80), 'ECONNREFUSED');
-  const refused = await k.run(['exec', 'client', '--', 'nc', '-w', '5', address, '80']);
-  t.regex(refused.stderr, /Connection refused/);
-  await k.apply(aPod('late', serve));
-  await k.ok('wait --for=condition=Ready pod/late --timeout=60s');
-  t.deepEqual(await answersTo(k, 'client', address, 1), ['late']);
-  await k.ok('delete service late');
-  await until(
-    () => dialled(address, 80),
-    (end) => end === 'ECONNREFUSED',
-  );
-});
+check(
+  'a Service without endpoints rejects clients immediately, and serves them as soon as it has one',
+  async (t, { k }) => {
+    await k.apply(aService('late', { type: 'NodePort' }), aPod('client', idle));
+    await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
+    const address = await addressOf(k, 'late');
+    t.is(await dialled(address, 80), 'ECONNREFUSED');
+    const refused = await k.run(['exec', 'client', '--', 'nc', '-w', '5', address, '80']);
+    t.regex(refused.stderr, /Connection refused/);
+    await k.apply(aPod('late', serve));
+    await k.ok('wait --for=condition=Ready pod/late --timeout=60s');
+    t.deepEqual(await answersTo(k, 'client', address, 1), ['late']);
+    await k.ok('delete service late');
+    await until(
+      () => dialled(address, 80),
+      (end) => end === 'ECONNREFUSED',
+    );
+  },
+);
 
 check('a pod gets variables for the Services of its namespace', async (t, { k }) => {
   await k.apply(aService('redis-master', { ports: [{ port: 6_379 }] }));
