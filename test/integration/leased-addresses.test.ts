@@ -21,7 +21,7 @@ withKernel(
       inTime: [true, true],
       isNeighbourTold: true,
       isThereAfterGivingBack: false,
-      elsewhere: 'Error: the kernel refuses 10.250.9.9: 19',
+      elsewhere: 'Error: failed to add the virtual IP 10.250.9.9: 19',
       briefly: [true, true],
     });
   },
