@@ -51,7 +51,8 @@ class Terminals {
   #token = 'TOKEN';
 
   constructor(private readonly lab: BareLab) {
-    this.#bin = installCommand(lab.folder);
+    // Another lab that starts would delete a directory beside the machines, as the remains of a dead machine.
+    this.#bin = installCommand(lab.machines[0]!.folder);
   }
 
   /** Rejects at the first command that fails. */
