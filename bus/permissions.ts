@@ -1,6 +1,6 @@
 /**
- * The NATS publish and subscribe permissions of each role (see docs/concepts/protocol.md). No role uses the `_INBOX` subjects.
- * The server denies everything that is not listed.
+ * The NATS publish and subscribe permissions of each role (see docs/concepts/protocol.md). No role uses the `_INBOX`
+ * subjects. The server denies everything that is not listed.
  */
 import { type BusIdentity, selfToken } from './nats/wire-subjects.js';
 import { chaosSubject, nodeToken } from './subjects.js';

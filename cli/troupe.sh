@@ -16,11 +16,11 @@ find_node() {
 
 find_node
 
-# The C library gives freed blocks of this size back; without a number of ours it keeps those of the start for ever, 3 MB.
+# Makes the C library return freed blocks of this size. By default it retains 3 MB that were freed during startup.
 export MALLOC_TRIM_THRESHOLD_=131072
-# Whatever Node reads comes in blocks of 64 kB, between which the small ones of the start lay scattered over 2 MB more.
+# Maps Node's 64 kB read buffers separately. On the heap, they fragment startup's small allocations over 2 MB more.
 export MALLOC_MMAP_THRESHOLD_=65536
-# Without a limit it keeps a heap for each thread, most of which are idle: 1 MB.
+# By default the C library keeps a heap for each thread, most of which are idle. That costs 1 MB.
 export MALLOC_ARENA_MAX=2
 
 # In a checkout, any Node from 18 on installs the pinned one, which compiles what changed and then runs the command.

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Offline installer for Troupe and the Debian packages that `troupe init`, `troupe join` and Ingresses need. The packages
-# are appended to this script.
+# Offline installer for Troupe and the Debian packages that `troupe init`, `troupe join` and Ingresses need. The
+# packages are appended to this script.
 set -eu
 if [ "$(id -u)" != 0 ]; then echo "$0: only root can install packages: run it with sudo" >&2; exit 1; fi
 # PACKAGE:COMMAND pairs. Test for the command, because another package may provide it: docker.io would remove docker-ce.

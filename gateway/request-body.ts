@@ -1,4 +1,4 @@
-/** Decodes request bodies by media type. The decoders are in schemas/decoding. */
+/** Decodes request bodies by media type. The decoders are in schemas/encoding. */
 import { type BodyType, builtInType } from '../schemas/encoding/body-type.js';
 import { decodeObject } from '../schemas/encoding/decode-object.js';
 import { formatOf, mediaTypesOf } from '../schemas/encoding/media-types.js';

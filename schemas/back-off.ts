@@ -1,4 +1,4 @@
-/** Exponential back-off: each delay is twice the previous one, up to a maximum. */
+/** Exponential backoff: each delay is twice the previous one, up to a maximum. */
 
 /** The delay after `retries` earlier retries, so `firstMs` for 0. */
 export function backOffMs(retries: number, firstMs: number, maxMs: number): number {

@@ -290,7 +290,7 @@ export const feed = {
   messageBytesMax: 512 * 1024,
   /** How often the owner of a type's slot 0 checks the type's newest revision. */
   headIntervalMs: 1_000,
-  /** Minimum interval between requests to raise a type's revision. */
+  /** Minimum interval between requests to advance a type's revision. */
   raiseWishMs: 250,
 } as const;
 

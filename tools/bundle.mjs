@@ -5,7 +5,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
-/** What tsc wrote: `node tools/bundle.mjs [FOLDER]`. */
+/** tsc's output directory: `node tools/bundle.mjs [DIRECTORY]`. */
 const compiled = path.resolve(process.argv[2] ?? path.join(root, 'build'));
 
 /** tsc does not copy scripts, so those of a directory become a module, which its sources.d.mts declares. */

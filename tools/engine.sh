@@ -1,16 +1,18 @@
-# Read by shells that start a Docker Engine in a network of its own: test-engine.ts, lab/machine.sh.
+# Sourced by scripts that start a Docker Engine in its own network namespace: test-engine.ts, lab/machine.sh.
 
-# Its files are in the folder $1, and its processes in $containerd and $dockerd; what follows are flags of dockerd.
+# $1 is the engine's directory, and the other arguments are flags of dockerd. Stores the pids in $containerd and
+# $dockerd.
 start_engine() {
   engine=$1
   shift
-  # What a killed engine has left would keep the next one from starting.
+  # Files left by a killed engine would keep the next one from starting.
   rm -rf "$engine/run" "$engine/docker.pid"
   echo '{}' > "$engine/dockerd.json"
   printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri"]\n[debug]\nlevel = "error"\n' > "$engine/containerd.toml"
-  # Dockerd would do it otherwise, and set a policy of DROP then.
+  # If dockerd enabled forwarding itself, it would also set the FORWARD policy to DROP.
   busybox ip link set lo up && echo 1 > /proc/sys/net/ipv4/ip_forward || return 1
-  # Dockerd would use the machine's where one runs, and containers on the host's network would then be on the machine's.
+  # Otherwise dockerd would use the machine's containerd, if one runs, and host-network containers would join the
+  # machine's network namespace.
   containerd --config "$engine/containerd.toml" --root "$engine/containerd" --state "$engine/run/containerd" \
     --address "$engine/containerd.sock" < /dev/null &
   containerd=$!

@@ -1,6 +1,6 @@
 /**
- * Regenerates gateway-api-packed.ts. After a build, run `node build/tools/import-gateway-api.js OUT FOLDER`
- * by hand, once per Gateway API version. FOLDER is `config/crd/standard` in the Go module sigs.k8s.io/gateway-api
+ * Regenerates gateway-api-packed.ts. After a build, run `node build/tools/import-gateway-api.js OUT DIRECTORY`
+ * by hand, once per Gateway API version. DIRECTORY is `config/crd/standard` in the Go module sigs.k8s.io/gateway-api
  * (Copyright The Kubernetes Authors, Apache-2.0).
  *
  * The upstream admission policy is omitted, because it would prevent users from installing another channel.
@@ -16,7 +16,7 @@ const credit = `/*!
  */`;
 
 const [out, directory] = process.argv.slice(2);
-if (!out || !directory) throw new Error('usage: import-gateway-api OUT FOLDER');
+if (!out || !directory) throw new Error('usage: import-gateway-api OUT DIRECTORY');
 const definitions = readdirSync(directory)
   .filter((name) => /^gateway\.networking\.k8s\.io_[a-z]+\.yaml$/.test(name))
   .sort()

@@ -88,7 +88,7 @@ export interface ControllerRegistryDependencies {
   readonly caCertificatePem: string;
   /** Seed for the nodes' pod ranges. Defaults to `caCertificatePem`. */
   readonly rangesSeed?: string | undefined;
-  /** The pool from which pod ranges are allocated. Defaults to `usualPodRanges`. */
+  /** The pool from which pod ranges are allocated. Defaults to `defaultPodRanges`. */
   readonly podRanges?: PodRanges | undefined;
   /** The load balancer address pool, or 'off'. If absent, load balancers use node addresses. */
   readonly balancerPool?: BalancerSetting | undefined;

@@ -79,7 +79,7 @@ export class PodReports {
     if (isNewest()) await this.#takeBack(key, uid);
     await write().catch(async (error: unknown) => {
       if (!isUnbound || !isNewest()) throw error;
-      // The cache still showed a bind that the store has lost. Retry, since a refusal makes the agent stop the pod.
+      // The cache still showed a bind that the store has lost. Retry, since a rejection makes the agent stop the pod.
       await (await this.pods.cache()).fresh();
       await this.#takeBack(key, uid);
       await write();

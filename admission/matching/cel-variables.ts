@@ -15,7 +15,9 @@ export interface CelVariableDependencies {
   readonly rights: AdmissionAuthorizer;
 }
 
-/** Converts the objects to `version`. Expressions that use the result must be evaluated inside `answeredBy`. */
+/**
+ * Converts the objects to `version`. Expressions that use the result must be evaluated inside `evaluateWithAuthorizer`.
+ */
 export async function buildCelVariables(
   request: AdmissionRequest,
   version: KindDefinition,

@@ -44,6 +44,9 @@ export function areConditionsMet({ conditions, variables }: MatchConditions, fac
 /** A condition could not be evaluated. */
 class ConditionError extends Error {}
 
-/** Whether an error from `areConditionsMet` is an evaluation failure, which counts as a failure of the webhook or policy. */
+/**
+ * Whether an error from `areConditionsMet` is an evaluation failure, which counts as a failure of the webhook or
+ * policy.
+ */
 export const isConditionFailure = (error: unknown): error is Error =>
   error instanceof ConditionError || error instanceof BudgetError;

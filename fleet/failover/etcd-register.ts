@@ -148,7 +148,8 @@ export class EtcdRegister implements ViewRegister {
       request.on('error', reject);
       request.on('close', () => {
         timer.cancel();
-        reject(new Error(`etcd at ${url.host} closed the connection`)); // Covers a partial response. No effect after a complete one.
+        // Covers a partial response. No effect after a complete one.
+        reject(new Error(`etcd at ${url.host} closed the connection`));
       });
       request.end(body);
     });

@@ -268,7 +268,8 @@ export class IngressProxyReconciler {
     const forPods = table.listeners.flatMap((listener) =>
       podListenAddressesOf(listener, { addresses, ports, podsAddress }),
     );
-    const takenFromPods = await findUnavailableAddresses(forPods.filter(isFree)); // These do not affect external clients.
+    // These do not affect external clients.
+    const takenFromPods = await findUnavailableAddresses(forPods.filter(isFree));
     const before = new Set(this.#withheld(table, this.#taken).map(({ place }) => place));
     for (const { place, why } of this.#withheld(table, taken))
       if (!before.has(place))

@@ -12,8 +12,8 @@ const programOfProcess = (pid: number): Promise<string> => readlink(`/proc/${pid
 
 export class SandboxProcesses {
   /**
-   * One visible sandbox settles this for good. Pods on the engine's own network are unreachable from other machines, so
-   * a single failed pod must not divert all later pods there.
+   * One visible sandbox settles this permanently. Pods on the engine's own network are unreachable from other machines,
+   * so a single failed pod must not divert all later pods there.
    */
   #place: 'here' | 'elsewhere' | undefined;
 

@@ -170,7 +170,8 @@ export class NodePods {
   #admit(wanted: Pod): void {
     const { adoption, machine, services } = this.parts;
     const { uid } = wanted.metadata;
-    const pod = withAllocatedResources(wanted); // A pending resize is considered after all other pods have been admitted.
+    // A pending resize is considered after all other pods have been admitted.
+    const pod = withAllocatedResources(wanted);
     const found = adoption.take(uid);
     const isTerminal = isTerminalPhase(pod.status?.phase);
     const isNew = !found && !isTerminal && !pod.metadata.deletionTimestamp;

@@ -37,9 +37,9 @@ export class StoredVolumes {
 
   /**
    * Sets up a claim's volume and returns its path, which is a device for `volumeMode: Block`. Local storage is
-   * symlinked at `volumePath` rather than mounted: nested mounts stay visible to the pod, and deleting the pod's directory
-   * can never follow the link into the data. An existing setup is reused, even while the claim cannot be looked up.
-   * Throws VolumeError.
+   * symlinked at `volumePath` rather than mounted: nested mounts stay visible to the pod, and deleting the pod's
+   * directory can never follow the link into the data. An existing setup is reused, even while the claim cannot be
+   * looked up. Throws VolumeError.
    */
   async ofClaim(pod: Pod, volume: Volume, sources: VolumeSources, volumePath: string): Promise<string> {
     const known = await readlink(volumePath).catch(() => undefined);

@@ -13,7 +13,8 @@ const PERMISSIONS = 0o7777;
 
 export function isInside(base: string, path: string): boolean {
   const relativePath = relative(base, path);
-  return relativePath !== '..' && !relativePath.startsWith('../') && !relativePath.startsWith('/'); // A name such as `..data` is inside.
+  // A name such as `..data` is inside.
+  return relativePath !== '..' && !relativePath.startsWith('../') && !relativePath.startsWith('/');
 }
 
 /** Normalizes a subPath. Throws VolumeError if it is absolute or contains `..`. */

@@ -1,5 +1,5 @@
 /**
- * Runs one controller with a work queue and back-off. A key is reconciled again only after the views contain everything
+ * Runs one controller with a work queue and backoff. A key is reconciled again only after the views contain everything
  * that its previous run committed.
  */
 import { backOffMs } from '../../schemas/back-off.js';
@@ -180,7 +180,7 @@ export class ControllerRunner {
     this.#ownWrites.delete(key);
   }
 
-  /** Retries every error with exponential back-off. 404 and 409 errors, which the next run resolves, are not logged. */
+  /** Retries every error with exponential backoff. 404 and 409 errors, which the next run resolves, are not logged. */
   #retry(key: ObjectKey, error: Error): void {
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
@@ -195,7 +195,9 @@ export class ControllerRunner {
   }
 }
 
-/** Whether the cache is behind a version. False in a later store generation: what is missing there is lost for good. */
+/**
+ * Whether the cache is behind a version. False in a later store generation: what is missing there is permanently lost.
+ */
 function isBehind(cache: ResourceCache, { storeGeneration, revision }: ResourceVersion): boolean {
   if (cache.storeGeneration !== storeGeneration) return cache.storeGeneration < storeGeneration;
   return cache.revision < revision;

@@ -8,7 +8,7 @@ import type { ControllerEvents } from './controller-events.js';
 
 /**
  * `done` waits until a change enqueues the key. `again` also enqueues it after a delay. A thrown error is retried with
- * back-off.
+ * backoff.
  */
 export type Outcome = { readonly kind: 'done' } | { readonly kind: 'again'; readonly afterMs: number };
 

@@ -15,8 +15,8 @@ export class NodeDirectories {
   constructor(private readonly bus: Pick<Bus, 'ask'>) {}
 
   /**
-   * Returns the directory's path. Throws NodeUnavailableError, or StatusError if the node rejects the request. Idempotent, as
-   * is `remove`.
+   * Returns the directory's path. Throws NodeUnavailableError, or StatusError if the node rejects the request.
+   * Idempotent, as is `remove`.
    */
   async make(node: string, directory: VolumeDirectory): Promise<string> {
     return String(await this.#request(node, 'makeFolder', directory));

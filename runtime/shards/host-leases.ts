@@ -1,6 +1,7 @@
 /**
- * The port for host leases (docs/concepts/protocol.md, Ownership). Each incarnation of a host has one key, which the host keeps
- * renewing and which expires by the store's clock. Leases provide only liveness; safety depends on the owner tokens.
+ * The port for host leases (docs/concepts/protocol.md, Ownership). Each incarnation of a host has one key, which the
+ * host keeps renewing and which expires by the store's clock. Leases provide only liveness; safety depends on the owner
+ * tokens.
  */
 export interface HostLeases {
   /** Creates the lease of a new incarnation. Rejects if the incarnation was used before. */

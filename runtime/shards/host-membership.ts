@@ -1,7 +1,7 @@
 /**
- * A host's membership in the cluster (docs/concepts/protocol.md, Ownership). The host renews its lease and tracks the leases of
- * the others. It must not act once its last renewal is older than the lease TTL by its own monotonic clock. An expired
- * lease is never revived; the host continues as a new incarnation.
+ * A host's membership in the cluster (docs/concepts/protocol.md, Ownership). The host renews its lease and tracks the
+ * leases of the others. It must not act once its last renewal is older than the lease TTL by its own monotonic clock.
+ * An expired lease is never revived; the host continues as a new incarnation.
  *
  * A host that is cut off from the bus releases its lease if another host is still connected, because requests to its
  * shards would only time out. If all hosts are cut off, the bus itself is down and moving shards would not help.

@@ -1,8 +1,8 @@
 /**
- * Decides which shards this host claims, and when (docs/concepts/protocol.md, Ownership). A round runs after each lease renewal
- * and whenever a shard is lost or released. It reads the recorded owner of each shard for which this host ranks first
- * but which it does not own. If the owner is gone, the shard is claimed by compare-and-swap on the token; otherwise the
- * owner is asked to hand it over.
+ * Decides which shards this host claims, and when (docs/concepts/protocol.md, Ownership). A round runs after each lease
+ * renewal and whenever a shard is lost or released. It reads the recorded owner of each shard for which this host ranks
+ * first but which it does not own. If the owner is gone, the shard is claimed by compare-and-swap on the token;
+ * otherwise the owner is asked to hand it over.
  *
  * Safety depends only on the swap and the token. Everything else affects only how soon and how often shards move.
  */

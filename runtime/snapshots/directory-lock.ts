@@ -13,7 +13,7 @@ export interface DirectoryLock {
 
 const SQLITE_BUSY = 5;
 
-/** Throws StoreUnusableError naming the process that has the folder. */
+/** Throws StoreUnusableError naming the process that holds the lock. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const path = join(directory, 'lock');
   let lock: DirectoryLock | 'taken';

@@ -1,4 +1,7 @@
-/** Opens the data folder of an embedded store: refuses what can't be used, takes the lock, recognises the file, and begins a life and a generation. */
+/**
+ * Opens the data directory of the embedded store: rejects an unusable directory, takes the lock, checks the file's
+ * format, and starts a new incarnation and store generation.
+ */
 import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { open as openLmdb, type RootDatabaseOptionsWithPath } from 'lmdb';
@@ -28,15 +31,21 @@ import { writeSeenGeneration, readSeenGeneration } from './seen-generation.js';
 import { isGenerationScoped, TypeLedger } from './type-ledger.js';
 
 export interface OpenOptions {
-  /** Made if absent. Holds data.mdb, LMDB's lock.mdb and our lock. */
+  /** Created if missing. Contains data.mdb, LMDB's lock.mdb and Troupe's lock file. */
   readonly directory: string;
-  /** Random id of this process's life. */
+  /** A random ID of this run of the process. */
   readonly incarnation: string;
   readonly clock: Clock;
   readonly limits?: Partial<StoreLimits>;
-  /** Outside of the directory; see seen-generation.ts. Without it a backup must not be restored within a minute of the last start. */
+  /**
+   * A file outside the directory; see seen-generation.ts. Without it, a backup must not be restored within a minute of
+   * the last start.
+   */
   readonly generationFile?: string;
-  /** Flushes nothing, so that a commit is answered once it is visible: a crash of the machine may lose it, and the file. A killed process loses nothing. */
+  /**
+   * Disables flushing, so a commit is acknowledged once it is visible. A machine crash may lose commits or the whole
+   * file; a killed process loses nothing.
+   */
   readonly noFlushWait?: boolean;
 }
 
@@ -47,11 +56,11 @@ export interface OpenedFile {
   readonly incarnation: string;
   readonly types: Map<StoreType, LmdbType>;
   readonly isFirstLife: boolean;
-  /** For `TypeLedger.raise`, so that types that are new in this life begin with its generation. */
+  /** The arguments of the generation bump, so that types created in this incarnation start at its generation. */
   readonly raised: readonly [seenGeneration: number, nowMs: number];
-  /** New, or closed by the last life. */
+  /** Whether the file is new or the previous incarnation closed it cleanly. */
   readonly clean: boolean;
-  /** Marks the life as cleanly ended, closes the file and gives the lock back. */
+  /** Records a clean shutdown, closes the file and releases the lock. */
   close(): Promise<void>;
 }
 
@@ -60,7 +69,7 @@ const FORMAT = 1;
 const DATA_FILE = 'data.mdb';
 const CLEAN = Buffer.from('clean');
 
-/** Throws StoreUnusableError; what it refuses is left byte for byte. */
+/** Throws StoreUnusableError. A file that is rejected is not modified. */
 export async function openFile(options: OpenOptions & { limits: StoreLimits }): Promise<OpenedFile> {
   const directory = prepareDirectory(options.directory);
   assertDiskSpace(directory, options.limits.freeDiskForStartMin);
@@ -112,7 +121,7 @@ function assertSupportedFormat(path: string, value: Buffer): void {
   }
 }
 
-/** Makes the file elsewhere and moves it in whole, so that a crash on the way leaves none that looks damaged. */
+/** Creates the file in a temporary directory and then moves it, so that a crash leaves no partial file. */
 async function create(directory: string): Promise<void> {
   const temporary = join(directory, '.making');
   rmSync(temporary, { recursive: true, force: true });
@@ -134,7 +143,7 @@ function openDatabase(directory: string, noSync = false): Database {
     compression: false,
     noMemInit: true,
     maxDbs: 1,
-    // After a crash, the state that was flushed last, not a later one that happens to be readable.
+    // After a crash, restores the last flushed state, not a later one that happens to be readable.
     safeRestore: true,
     // lmdb-js reports a commit only when it is flushed, so the only way not to wait for the flush is not to flush.
     noSync,
@@ -143,8 +152,9 @@ function openDatabase(directory: string, noSync = false): Database {
 }
 
 /**
- * One transaction, durable when resolved. Never a synchronous one: LMDB doesn't record those as the state that was flushed last, and after a power cut
- * beneath the next two transactions it would go back to the one recorded before (on a new file: to one that wasn't flushed), whose pages may be in use again.
+ * Runs one transaction, which is durable when the promise resolves. It must not be synchronous, because LMDB does not
+ * record synchronous transactions as the last flushed state. After a power failure during the next two transactions,
+ * LMDB would restore an older state (in a new file, an unflushed one) whose pages may have been reused.
  */
 async function writeFlushed(db: Database, fill: () => void): Promise<void> {
   const committed = db.batch(fill);
@@ -166,7 +176,7 @@ async function begin(
     void db.put(key, Buffer.from('open'));
     if (incarnations.length > 0) bumpAllGenerations(db, types, raised);
   });
-  const unknownLedger = new TypeLedger(options.limits); // As a type that is new in this life begins.
+  const unknownLedger = new TypeLedger(options.limits); // The initial state of a type created in this incarnation.
   if (incarnations.length > 0) unknownLedger.raise(...raised);
   writeSeenGeneration(options.generationFile, Math.max(...[unknownLedger, ...ledgersOf(types)].map(generationOf)));
   db.resetReadTxn();
@@ -207,13 +217,16 @@ function readTypes(db: Database, limits: StoreLimits): Map<StoreType, LmdbType> 
 const ledgersOf = (types: ReadonlyMap<StoreType, LmdbType>) => Array.from(types.values(), ({ ledger }) => ledger);
 const generationOf = ({ storeGeneration }: TypeLedger): number => storeGeneration;
 
-/** Every later life begins a generation of every type: the disk may have lost a tail, or be an older copy. */
+/**
+ * Every restart bumps the generation of all types, because the disk may have lost the last writes or be an older copy.
+ */
 function bumpAllGenerations(db: Database, types: ReadonlyMap<StoreType, LmdbType>, bumped: OpenedFile['raised']): void {
   for (const type of types.values()) {
     type.ledger.raise(...bumped);
     void db.put(typeKey(type.id), type.record());
     void db.put(claimsKey(type.id), type.claimsRecord());
   }
-  const guards = Array.from(db.getRange(ALL_GUARDS), ({ key }) => key); // Read whole before the removals move its pages.
+  // Reads the whole range first, because removals move its pages.
+  const guards = Array.from(db.getRange(ALL_GUARDS), ({ key }) => key);
   for (const key of guards) if (isGenerationScoped(nameOf(key))) void db.remove(key);
 }

@@ -175,7 +175,7 @@ export class RedisStore implements SnapshotStore {
     return answer;
   }
 
-  /** Returns the write connection. Throws StoreAwayError while writes are not possible. */
+  /** Returns the write connection. Throws StoreUnavailableError while writes are not possible. */
   async #writer(): Promise<RedisLink> {
     const link = await this.#links.writer();
     this.#memory.assertWritable();

@@ -1,7 +1,7 @@
 /**
  * The port for durable state. The memory, LMDB and Redis adapters pass the same contract suite
- * (test/contract/snapshot-store.ts). It defines these parts of docs/concepts/protocol.md: owner tokens, guards, check-only
- * entries, request deduplication, unknown outcomes and store generations.
+ * (test/contract/snapshot-store.ts). It defines these parts of docs/concepts/protocol.md: owner tokens, guards,
+ * check-only entries, request deduplication, unknown outcomes and store generations.
  */
 import type { Guard } from '../../schemas/messages/resource.js';
 
@@ -109,7 +109,7 @@ export interface StoredSnapshot {
   readonly slot: number;
   readonly revision: number;
   readonly storeGeneration: number;
-  /** The object without its resourceVersion, which readers insert (schemas/meta/splice.ts). */
+  /** The object without its resourceVersion, which readers insert (schemas/meta/canonical.ts). */
   readonly bytes: Uint8Array;
 }
 

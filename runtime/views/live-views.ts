@@ -204,7 +204,8 @@ class LiveView<P> implements View<P> {
     for (const { valuesOf, keys } of this.#indexes) {
       const oldValues = before === undefined ? NO_VALUES : valuesOf(before);
       const newValues = after === undefined ? NO_VALUES : valuesOf(after);
-      if (oldValues.length === newValues.length && oldValues.every((value, i) => value === newValues[i])) continue; // The common case.
+      // The common case.
+      if (oldValues.length === newValues.length && oldValues.every((value, i) => value === newValues[i])) continue;
       for (const value of oldValues) unindex(keys, value, key);
       for (const value of newValues) addTo(keys, value, key);
     }

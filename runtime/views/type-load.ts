@@ -37,8 +37,8 @@ const triesMax = 3;
 
 /**
  * Loads a type. If the store supports it, object bytes stay there and are fetched lazily through `lazySource`. Entries
- * in `existing` that are still current are reused. Throws GenerationBumpPendingError, or ServiceUnavailableError if the store is
- * behind `minimum`.
+ * in `existing` that are still current are reused. Throws GenerationBumpPendingError, or ServiceUnavailableError if the
+ * store is behind `minimum`.
  */
 export async function loadType(
   type: string,

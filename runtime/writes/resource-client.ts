@@ -62,8 +62,8 @@ export abstract class ResourceClient {
   abstract as(originator: Originator): ResourceClient;
 
   /**
-   * Returns a client whose transport is wrapped by `decorate`. With `version`, it reads and writes objects of that type in
-   * that version instead of the storage version.
+   * Returns a client whose transport is wrapped by `decorate`. With `version`, it reads and writes objects of that type
+   * in that version instead of the storage version.
    */
   abstract by(
     decorate: (asks: Asks) => Asks,

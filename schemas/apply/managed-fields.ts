@@ -86,9 +86,9 @@ const NEXT_ENTRY = ',{"manager":';
 const SUBRESOURCE = ',"subresource":';
 
 /**
- * Parses JSON produced by `serializeManagedFields`. The entry separator cannot occur inside an entry, where every key starts
- * with a path element prefix and quotes are escaped. Field sets can therefore be sliced out and looked up in a cache
- * without being parsed.
+ * Parses JSON produced by `serializeManagedFields`. The entry separator cannot occur inside an entry, where every key
+ * starts with a path element prefix and quotes are escaped. Field sets can therefore be sliced out and looked up in a
+ * cache without being parsed.
  */
 export function parseManagedFields(text: string): readonly ManagedEntry[] {
   let entries = lists.get(text);

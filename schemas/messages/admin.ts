@@ -49,7 +49,7 @@ export interface ShardReport {
   /** In-flight and queued messages. */
   readonly waiting: number;
   readonly restarts: number;
-  /** Running interleaving actors and controllers, busiest first; at most `livingMax`. */
+  /** Running interleaving actors and controllers, busiest first; at most `listedActorsMax`. */
   readonly living: readonly RunningActorReport[];
 }
 

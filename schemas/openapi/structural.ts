@@ -24,7 +24,7 @@ export interface NormalizedObject {
    */
   error?: string;
   /**
-   * The number of keys and strings in the input; NaN if a number may have lost digits (see encoding/json-losses.ts).
+   * The number of keys and strings in the input; NaN if a number may have lost digits (see json/json-losses.ts).
    */
   quoted: number;
 }

@@ -1,7 +1,8 @@
 /**
  * The composition root: registers the components of a Troupe process with tsyringe. Components outside server/ know
  * nothing of the container, so a factory here calls each one's constructor. The classes in server/ that assemble them
- * declare their dependencies with `@inject`. Only the entry point of a process holds the container and resolves from it.
+ * declare their dependencies with `@inject`. Only the entry point of a process holds the container and resolves from
+ * it.
  */
 import 'reflect-metadata';
 import {

@@ -1,17 +1,18 @@
 #!/bin/sh
-# One machine of the lab: a network, processes, mounts and a host name of its own. LAB_… say what it is like (lab-machine.ts).
-# It is on until its first process ends: whoever kills that cuts the power. A line on standard input switches it on again, and when standard input closes, nothing is left of it.
+# One lab machine, with its own network, PID, mount and UTS namespaces. The LAB_* variables configure it
+# (lab-machine.ts). Killing its first process simulates a power failure. A line on standard input powers it on again.
+# When standard input closes, the machine and its files are removed.
 set -eu
 . "$LAB_ROOT/tools/engine.sh"
 
-# Outside of the machine. Says `off` when it is, and the machine says `on` with the number of its first process.
+# Runs outside the machine. Prints `off` when the machine stops; the machine prints `on` and the pid of its init.
 supply_power() {
-  # Held as long as any process of the machine lives, so that a later lab knows what is left of a dead one.
+  # Held while any process of the machine runs, so that a later lab can recognize an abandoned machine's files.
   exec 9< "$LAB_FOLDER"
   flock -s 9
   until unshare --net --uts --mount sh "$0" plug_in 2>> "$LAB_FOLDER/log"; do
     remove_cgroups
-    (echo off) || : # Nobody may be there any more to hear it.
+    (echo off) || : # The reader may have exited.
     read -r _ || break
   done
   remove_traces
@@ -20,10 +21,10 @@ supply_power() {
 remove_traces() {
   remove_cgroups
   rm -rf "$LAB_FOLDER"
-  rmdir "${LAB_FOLDER%/*}" 2> /dev/null || : # Other machines may still be there.
+  rmdir "${LAB_FOLDER%/*}" 2> /dev/null || : # Other machines may still use it.
 }
 
-# The kernel keeps those of containers that were killed with their engine.
+# The kernel keeps the cgroups of containers that were killed with their engine.
 remove_cgroups() {
   set -- -name none
   for container in $(names_in docker/containers); do set -- "$@" -o -name "$container"; done
@@ -35,14 +36,15 @@ names_in() {
   ls "$LAB_FOLDER/$1" 2> /dev/null || :
 }
 
-# In the machine's network, but still among the processes outside, which can name that of the lab.
+# Runs in the machine's network namespace, but in the outer PID namespace, where the lab's network is found by pid.
 plug_in() {
   busybox hostname "$LAB_NAME"
-  mount -t tmpfs tmpfs /run # Else its programs would find the systemd, the firewall and the engine of the machine outside.
+  # Otherwise the machine's processes would find the host's systemd, firewall and Docker Engine.
+  mount -t tmpfs tmpfs /run
   mount -t tmpfs tmpfs /dev/shm # libfaketime names its semaphores by process id, which repeats between machines.
   busybox ip link add eth0 type veth
   busybox ip link set veth0 name "$LAB_NAME"
-  # The kernel may not have removed the cable of its last life yet, which has the same name there.
+  # The kernel may not yet have removed the previous boot's veth device, which has the same name.
   in_lab ip link delete "$LAB_NAME" 2> /dev/null || :
   busybox ip link set "$LAB_NAME" netns "$LAB_NETWORK"
   in_lab ip link set "$LAB_NAME" master lab up
@@ -59,7 +61,7 @@ in_lab() {
 
 # The machine's first process.
 boot() {
-  read -r pid _ < /proc/self/stat # This /proc still counts as the outside does.
+  read -r pid _ < /proc/self/stat # This /proc still shows the pids of the outer namespace.
   mount -t proc proc /proc
   "$LAB_PROGRAMS" >> "$LAB_FOLDER/log" 2>&1
   echo "on $pid"
@@ -85,14 +87,15 @@ run_node() {
   until troupe node --bus "$LAB_BUS" --runtime docker --data "$LAB_FOLDER/node" 8>> "$LAB_FOLDER/ready"; do sleep 1; done &
 }
 
-# A machine as its buyer gets it, with servers' programs but nothing of Troupe. What is written to its /etc and /var/lib is its own, and outlives power cuts.
+# A fresh machine, with the servers' binaries but no Troupe installation. Its /etc and /var/lib are private and survive
+# power failures.
 run_bare() {
   disk=$LAB_FOLDER/disk
   [ -e "$disk" ] || { mkdir -p "$disk/var/lib" && cp -a /etc "$disk/etc"; }
   mount --bind "$disk/etc" /etc
   mount --bind "$disk/var/lib" /var/lib
   busybox ip link set lo up
-  until busybox ifconfig eth0 | grep -q RUNNING; do sleep 0.1; done # The kernel takes up to a second to see the cable.
+  until busybox ifconfig eth0 | grep -q RUNNING; do sleep 0.1; done # Link detection takes up to a second.
   if [ "$LAB_ENGINE" = yes ]; then
     start_engine "$LAB_FOLDER" -H unix:///run/docker.sock --exec-opt native.cgroupdriver=cgroupfs
     export DOCKER_HOST="unix://$LAB_FOLDER/docker.sock"

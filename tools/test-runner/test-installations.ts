@@ -41,7 +41,8 @@ async function installInto(directory: string, root: string): Promise<void> {
   const file = path.join(directory, packed.stdout.trim().split('\n').at(-1)!);
   await install(directory, 'global', ['--global', '--prefix', path.join(directory, 'global'), file]);
   await install(directory, 'project', [file]);
-  if (!process.env['TROUPE_TEST_LONG']) return; // From a git URL, npm installs all development dependencies and compiles.
+  // From a git URL, npm installs all development dependencies and compiles.
+  if (!process.env['TROUPE_TEST_LONG']) return;
   await install(directory, 'from-git', [`git+file://${await repositoryOf(root, directory)}`]);
 }
 

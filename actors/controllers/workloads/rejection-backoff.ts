@@ -6,7 +6,7 @@ import { backOffMs } from '../../../schemas/back-off.js';
 import type { PodItem } from '../pod-view.js';
 
 const WINDOW_MS = 600_000;
-/** Rejections tolerated without back-off. A node also rejects a pod whose capacity was just taken by another. */
+/** Rejections tolerated without backoff. A node also rejects a pod whose capacity was just taken by another. */
 const FREE_REJECTIONS = 10;
 const WAIT_MAX_MS = 60_000;
 

@@ -280,7 +280,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#schedule();
   }
 
-  /** Activates the pods whose back-off has expired, and sets a timer for the next expiry. */
+  /** Activates the pods whose backoff has expired, and sets a timer for the next expiry. */
   #scheduleBackoffExpiry(): void {
     this.#backoffTimer?.cancel();
     // Round the delay up: a fraction of a millisecond may not advance the clock.
@@ -324,7 +324,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
           if (await this.#tryAuction(batch)) isStuck = false;
           if (this.#stopped.signal.aborted) return;
         }
-        // Events during the auction may have put pods into back-off, and no later event may come to set the timer.
+        // Events during the auction may have put pods into backoff, and no later event may come to set the timer.
         this.#scheduleBackoffExpiry();
         if (isStuck) await this.#pause(); // No bidder answered, so nothing was decided.
       }
@@ -407,8 +407,8 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     const pod = lost.get(key);
     if (pod?.uid !== uid) return { kind: 'gone' };
     const outcome = await this.#bindToNode({ ...pod, key, node }, true);
-    // A bidder that has just started may not serve the node yet. An agent stops the running pod on a refusal, so throw
-    // instead: the agent then retries until the take-back window closes.
+    // A bidder that has just started may not serve the node yet. An agent stops the running pod on a rejection, so
+    // throw instead: the agent then retries until the take-back window closes.
     if (outcome.kind === 'refused') throw new ServiceUnavailableError(outcome.why);
     return outcome;
   }

@@ -49,7 +49,7 @@ export class Awards {
 
   /**
    * Awards a single pod without a preceding bid. A restarted bidder has lost its assignment and refuses, and no bid has
-   * revealed that. So after a refusal the pool is assigned again and the award is retried once.
+   * revealed that. So after a rejection the pool is assigned again and the award is retried once.
    */
   async sendWithoutBid(pool: Pool, award: Award): Promise<AwardOutcome> {
     const ask = async () => (await this.manager.bidder(pool).award(award, AWARD_BUDGET_MS))[0]!;

@@ -41,7 +41,7 @@ const isOutcomeUnknown = (error: unknown): boolean =>
   !(error instanceof StatusError) || error.code >= 500 || error.code === 429;
 
 /**
- * Retries the bind with exponential back-off until it succeeds or is definitely rejected. Rejects only if `signal`
+ * Retries the bind with exponential backoff until it succeeds or is definitely rejected. Rejects only if `signal`
  * aborts.
  */
 export async function bindUntilKnown(

@@ -7,7 +7,7 @@ import { defaultFilters, defaultScores } from './plugins.js';
 export interface SchedulerConfiguration {
   /** By `schedulerName`. Pods that name another scheduler are ignored. */
   readonly profiles: ReadonlyMap<string, SchedulerProfile>;
-  /** The initial and maximum back-off of an unschedulable pod. */
+  /** The initial and maximum backoff of an unschedulable pod. */
   readonly podInitialBackoffMs: number;
   readonly podMaxBackoffMs: number;
   /** If absent, running pods are never moved. */

@@ -1,4 +1,4 @@
-/** The exponential back-off of an unschedulable pod. */
+/** The exponential backoff of an unschedulable pod. */
 import { backOffMs } from '../../../schemas/back-off.js';
 import { defaultConfiguration, type SchedulerConfiguration } from '../profiles/default-profile.js';
 

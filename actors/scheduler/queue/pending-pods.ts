@@ -2,7 +2,7 @@
  * The scheduling queue. Each pod is in one of four states:
  * - `ready`: can be auctioned now.
  * - `waiting`: unschedulable until an event occurs that may help.
- * - `backoff`: woken by such an event, but its back-off has not expired.
+ * - `backoff`: woken by such an event, but its backoff has not expired.
  * - `awarded`: has won a node, but is not yet observed as bound.
  *
  * Pods are ordered by priority and then by age, so smaller or newer pods do not overtake older ones. Gated pods are not
@@ -52,7 +52,7 @@ export class PendingPods {
   readonly #entries = new Map<string, Entry>();
   readonly #queues = new Map<string, Queue>();
   readonly #backingOff = new Set<Entry>();
-  /** No back-off expires before this time. */
+  /** No backoff expires before this time. */
   #nextBackoffExpiryMs = Number.POSITIVE_INFINITY;
   /** By nominated node. */
   readonly #nominated = new Map<string, Set<Entry>>();
@@ -77,7 +77,7 @@ export class PendingPods {
     return this.#ready;
   }
 
-  /** Includes pods in back-off. */
+  /** Includes pods in backoff. */
   get waiting(): number {
     return this.#waiting;
   }
@@ -150,7 +150,7 @@ export class PendingPods {
     return this.#queues.get(queueIdOf(group))?.awarded ?? 0;
   }
 
-  /** Marks a ready pod as unschedulable until one of `wakeCauses` occurs and its back-off has expired. */
+  /** Marks a ready pod as unschedulable until one of `wakeCauses` occurs and its backoff has expired. */
   wait(pod: UnboundPod, wakeCauses: number): void {
     const entry = this.#entries.get(pod.uid);
     if (entry?.state !== 'ready') return;
@@ -161,7 +161,7 @@ export class PendingPods {
     if ((this.#missedCauses & wakeCauses) !== 0 || this.#retried.has(pod.uid)) this.#activate(entry, isIdle);
   }
 
-  /** Parks a pod that waits for its volumes on the nominated node. No back-off applies unless a failure is recorded. */
+  /** Parks a pod that waits for its volumes on the nominated node. No backoff applies unless a failure is recorded. */
   waitForVolumes(pod: UnboundPod): void {
     const entry = this.#entries.get(pod.uid);
     if (entry?.state !== 'ready') return;
@@ -176,7 +176,7 @@ export class PendingPods {
   }
 
   /**
-   * Wakes the pods that wait for any of `causes`, a bit mask of `cause`. Each is ready once its back-off has expired.
+   * Wakes the pods that wait for any of `causes`, a bit mask of `cause`. Each is ready once its backoff has expired.
    */
   wake(causes: number): void {
     this.#missedCauses |= causes;
@@ -190,14 +190,14 @@ export class PendingPods {
     }
   }
 
-  /** Wakes one pod regardless of what it waits for. It is ready once its back-off has expired. */
+  /** Wakes one pod regardless of what it waits for. It is ready once its backoff has expired. */
   retry(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry?.state === 'waiting') this.#activate(entry, true);
     else if (entry?.state === 'ready') this.#retried.add(uid);
   }
 
-  /** Makes the pods nominated for a node ready, skipping their back-off. Call when capacity on the node is freed. */
+  /** Makes the pods nominated for a node ready, skipping their backoff. Call when capacity on the node is freed. */
   wakeNominated(node: string): void {
     for (const entry of this.#nominated.get(node) ?? []) {
       if (entry.state === 'waiting' || entry.state === 'backoff') this.#makeReady(entry);
@@ -205,7 +205,7 @@ export class PendingPods {
   }
 
   /**
-   * Makes pods whose back-off has expired ready. Returns the milliseconds until the next expiry, or undefined if no pod
+   * Makes pods whose backoff has expired ready. Returns the milliseconds until the next expiry, or undefined if no pod
    * is backing off.
    */
   flushBackoff(): number | undefined {
@@ -251,7 +251,7 @@ export class PendingPods {
     this.#move(entry, 'waiting');
   }
 
-  /** Moves a woken pod to `ready` or `backoff`. After a first failure, an idle scheduler skips the back-off. */
+  /** Moves a woken pod to `ready` or `backoff`. After a first failure, an idle scheduler skips the backoff. */
   #activate(entry: Entry, isIdle: boolean): void {
     const hasExpired = this.#backoffExpiryMs(entry) <= this.clock.monotonic();
     if (hasExpired || (isIdle && entry.attempts === 1)) this.#makeReady(entry);

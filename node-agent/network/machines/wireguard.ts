@@ -86,7 +86,8 @@ async function keyOf(device: string): Promise<string | undefined> {
 
 /** Creates the interface with the kernel module, or else with Debian's `wireguard-go`. */
 async function make(device: string): Promise<void> {
-  await runExecutable('ip', ['link', 'del', device]).catch(ignoreError); // A previous agent may have crashed during setup.
+  // A previous agent may have crashed during setup.
+  await runExecutable('ip', ['link', 'del', device]).catch(ignoreError);
   const inKernel = ['link', 'add', 'name', device, 'type', 'wireguard'];
   await runExecutable('ip', inKernel).catch(() => runExecutable('wireguard-go', [device]));
   // `wg` reads keys only from files.

@@ -26,7 +26,7 @@ export const stageRequest = (mounting: Mounting) => ({
   context: mounting.volume.attributes,
 });
 
-/** `podContext` is the result of `volumeContext`. */
+/** `published.context` is the result of `volumeContext`. */
 export const publishRequest = (
   mounting: Mounting,
   targetPath: string,

@@ -60,8 +60,8 @@ export async function readOrCreateClusterRecord(
 }
 
 /**
- * Throws StoreUnavailableError unless the server holds the cluster that was opened. A new server process may have lost all its
- * data, or be an unrelated server.
+ * Throws StoreUnavailableError unless the server holds the cluster that was opened. A new server process may have lost
+ * all its data, or be an unrelated server.
  */
 export async function assertSameCluster(link: RedisLink, cluster: string, originRunId: string): Promise<void> {
   const found = await link.call('HGET', `${clusterTag(cluster)}:cluster`, 'birth');

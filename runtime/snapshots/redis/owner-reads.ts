@@ -25,7 +25,7 @@ export class OwnerReads {
     private readonly reader: () => Promise<RedisLink>,
   ) {}
 
-  /** Throws StoreAwayError. */
+  /** Throws StoreUnavailableError. */
   async of(type: StoreType, slot: number): Promise<RecordedOwner> {
     const { slots, answer } = (this.#collecting ??= this.#begin());
     slots.set(type, (slots.get(type) ?? new Set()).add(slot));

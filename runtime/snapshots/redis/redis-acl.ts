@@ -1,6 +1,6 @@
 /**
- * The Redis ACL rules of each role (see docs/concepts/protocol.md): the keys of its own cluster, and the commands that the store
- * and its scripts use. Agents have no Redis user.
+ * The Redis ACL rules of each role (see docs/concepts/protocol.md): the keys of its own cluster, and the commands that
+ * the store and its scripts use. Agents have no Redis user.
  */
 import { clusterPattern } from './redis-keys.js';
 

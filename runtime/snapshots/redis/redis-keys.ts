@@ -22,7 +22,7 @@ export const leaseKey = (cluster: string, incarnation: string): string => `${clu
 /** A pattern that matches all keys of the cluster. The name is a DNS label, so it needs no escaping. */
 export const clusterPattern = (cluster: string): string => `{${cluster}/*`;
 
-/** Uses the same FNV-1a hash as shards/slots.ts, so that a bucket normally holds keys of only one slot. */
+/** Uses the same FNV-1a hash as ../slots.ts, so that a bucket normally holds keys of only one slot. */
 export function bucketOf(key: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);

@@ -38,7 +38,9 @@ export interface LinkOptions extends RedisAccess {
    */
   readonly answerMaxMs?: number;
   readonly connectMaxMs?: number;
-  /** If true, a missing reply throws StoreUnavailableError rather than UnknownOutcomeError, because nothing was written. */
+  /**
+   * If true, a missing reply throws StoreUnavailableError rather than UnknownOutcomeError, because nothing was written.
+   */
   readonly readOnly?: boolean;
 }
 
@@ -161,8 +163,8 @@ export class RedisLink {
   }
 
   /**
-   * Sends a command. Throws StoreUnavailableError if it had no effect, UnknownOutcomeError if no reply arrived, or else the
-   * server's own error.
+   * Sends a command. Throws StoreUnavailableError if it had no effect, UnknownOutcomeError if no reply arrived, or else
+   * the server's own error.
    */
   call(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
@@ -209,7 +211,10 @@ export class RedisLink {
     }
   }
 
-  /** Rereads the server's INFO. Drops the connection and throws StoreUnavailableError if it is no longer a usable primary. */
+  /**
+   * Rereads the server's INFO. Drops the connection and throws StoreUnavailableError if it is no longer a usable
+   * primary.
+   */
   async probe(): Promise<ServerInfo> {
     const info = parseServerInfo((await this.callWithFailoverCheck('INFO')) as string);
     const problem = checkPrimary(info);
@@ -226,8 +231,8 @@ export class RedisLink {
   }
 
   /**
-   * Throws StoreUnavailableError if the server has become a replica, whose data may be stale. It sends WAIT, which a replica
-   * rejects and a primary answers immediately.
+   * Throws StoreUnavailableError if the server has become a replica, whose data may be stale. It sends WAIT, which a
+   * replica rejects and a primary answers immediately.
    */
   async assertMaster(): Promise<void> {
     await this.call('WAIT', 0, 0).catch((error: Error) => {

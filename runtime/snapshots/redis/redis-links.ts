@@ -48,8 +48,8 @@ export class RedisLinks {
   }
 
   /**
-   * Returns the read connection. Throws StoreUnavailableError, including when the two connections reach different servers,
-   * because reads could then be stale.
+   * Returns the read connection. Throws StoreUnavailableError, including when the two connections reach different
+   * servers, because reads could then be stale.
    */
   async reader(): Promise<RedisLink> {
     const { reads, writes } = this;

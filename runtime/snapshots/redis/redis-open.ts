@@ -60,7 +60,7 @@ const WRITE_SCRIPTS = [
   CREATE_CLUSTER,
 ];
 
-/** The slot counts of shards/slots.ts, in the form that the cluster records. */
+/** The slot counts of ../slots.ts, in the form that the cluster records. */
 const SLOTS: SlotsOfTypes = Object.fromEntries(
   ['*', 'pods', 'events', 'leases.coordination.k8s.io'].map((type) => [type, slotsOf(type)]),
 );

@@ -67,7 +67,8 @@ function commonOf({ name, namespace, labels }: Measured, { timeMs, windowMs }: M
     creationTimestamp: timestamp,
     ...(labels ? { labels } : {}),
   };
-  const metadata = { name, ...otherMetadata } as KubeObject['metadata']; // Omits the fields that only stored objects have.
+  // Omits the fields that only stored objects have.
+  const metadata = { name, ...otherMetadata } as KubeObject['metadata'];
   return { kind, apiVersion: 'metrics.k8s.io/v1beta1', metadata, timestamp, window: `${Math.round(windowMs) / 1000}s` };
 }
 

@@ -20,7 +20,7 @@ export interface DaemonFacts {
   /** Names of deleted nodes that unbound pods are still waiting for. */
   readonly goneNodes: ReadonlySet<string>;
   readonly revisions: OwnedRevisions;
-  /** When each failed pod's back-off ends and it may be replaced, by UID. */
+  /** When each failed pod's backoff ends and it may be replaced, by UID. */
   readonly overAtMs: ReadonlyMap<string, number>;
 }
 

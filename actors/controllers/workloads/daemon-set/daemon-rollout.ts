@@ -64,7 +64,7 @@ function rollWithoutSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): Po
   return { create: [], remove: [...olds.filter((pod) => !isUp(pod)), ...olds.filter(isUp).slice(0, room)] };
 }
 
-/** With surge: creates new pods beside the old ones, and deletes an old pod once its replacement is available. */
+/** With surge: creates new pods alongside the old ones, and deletes an old pod once its replacement is available. */
 function rollWithSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
   const unpaired = pairs.filter(({ newOne, oldOne }) => oldOne && !newOne);
   const [staying, leaving] = [

@@ -56,7 +56,7 @@ async function openDaemons(
 }
 
 /**
- * Part of the back-off key. A node under pressure rejects pods, and counting those failures separately lets it get its
+ * Part of the backoff key. A node under pressure rejects pods, and counting those failures separately lets it get its
  * pods as soon as the pressure ends.
  */
 const pressuresOf = (node: NodeItem | undefined): string =>

@@ -11,14 +11,14 @@ export interface PodChanges {
 
 export interface Upkeep extends PodChanges {
   readonly tell: EventText[];
-  /** When the back-offs of the retained failed pods end. */
+  /** When the backoffs of the retained failed pods end. */
   readonly waitsUntilMs: number[];
 }
 
 export interface DaemonRules {
   readonly nowMs: number;
   readonly minReadySeconds: number;
-  /** Whether a new pod may run beside the old one on a node. */
+  /** Whether a new pod may run alongside the old one on a node. */
   readonly hasSurge: boolean;
   /** Whether the pod has the current template. */
   readonly isNew: (pod: PodItem) => boolean;
@@ -47,7 +47,7 @@ function keepOne({ node, pods, starts }: NodePods, upkeep: Upkeep, rules: Daemon
   if (live.length > 1) upkeep.remove.push(...(rules.hasSurge ? surplusPods(live, rules) : live.slice(1)));
 }
 
-/** Schedules a finished pod for deletion. Returns false if it failed and is still in back-off. */
+/** Schedules a finished pod for deletion. Returns false if it failed and is still in backoff. */
 function removeFinished(
   pod: PodItem,
   { remove, tell, waitsUntilMs }: Upkeep,

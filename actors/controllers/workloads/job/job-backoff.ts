@@ -1,4 +1,4 @@
-/** A Job's back-off: 10 s after the first failure since its last success, doubling up to 10 minutes. */
+/** A Job's backoff: 10 s after the first failure since its last success, doubling up to 10 minutes. */
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View } from '../../../../runtime/views/view.js';
 import { backOffMs } from '../../../../schemas/back-off.js';
@@ -10,12 +10,12 @@ import type { JobPod } from './job-pod.js';
 
 const FIRST_MS = 10_000;
 const MAX_MS = 600_000;
-/** Further failures do not lengthen the back-off. */
+/** Further failures do not lengthen the backoff. */
 const COUNTED_MAX = 7;
 
 export const waitMs = (failures: number): number => (failures === 0 ? 0 : backOffMs(failures - 1, FIRST_MS, MAX_MS));
 
-/** The successes and failures of a Job's pods that determine its back-off. */
+/** The successes and failures of a Job's pods that determine its backoff. */
 export interface PodOutcomeHistory {
   /** Time of the last success. */
   readonly successMs: number;
@@ -24,7 +24,7 @@ export interface PodOutcomeHistory {
 }
 
 export interface JobObservation extends WorkloadObservation<Job, JobPod> {
-  /** If absent, the back-off is computed from the existing pods alone. */
+  /** If absent, the backoff is computed from the existing pods alone. */
   readonly past?: PodOutcomeHistory;
 }
 

@@ -68,7 +68,7 @@ function surplusOf(
   return left.length > wanted ? [...surplus, ...chosen(left, left.length - wanted)] : surplus;
 }
 
-/** Creates pods for the lowest free indexes. With per-index limits, an index in back-off does not block others. */
+/** Creates pods for the lowest free indexes. With per-index limits, an index in backoff does not block others. */
 function newIndexes(
   { owner, nowMs }: WorkloadObservation<Job, JobPod>,
   { completed, failedIndexes }: PodOutcomes,
