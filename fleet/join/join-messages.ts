@@ -25,7 +25,7 @@ export interface JoinRequest {
 }
 
 /** Sent only to control-plane nodes. */
-export interface ControlSecrets {
+export interface ControlPlaneSecrets {
   readonly caKey: string;
   readonly redisAdmin: string;
   readonly redisReplica: string;
@@ -36,7 +36,7 @@ export interface ControlSecrets {
 export interface JoinResult extends FleetFacts {
   /** True if the existing etcd cluster has added this node as a member. */
   readonly joinsVoters?: boolean;
-  readonly secrets?: ControlSecrets;
+  readonly secrets?: ControlPlaneSecrets;
   /** A worker receives only the node agent's settings. */
   readonly settings?: FleetSettings;
 }
