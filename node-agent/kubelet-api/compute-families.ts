@@ -100,11 +100,7 @@ const otherFamilies: readonly MeasuredFamily[] = [
   specFamily('cpu_period', 'Enforcement period of the CPU limit, in microseconds.', ({ cpuPeriodMicros = 100_000 }) => {
     return cpuPeriodMicros;
   }),
-  specFamily(
-    'cpu_quota',
-    'CPU time allowed per period, in microseconds.',
-    ({ cpuQuotaMicros }) => cpuQuotaMicros,
-  ),
+  specFamily('cpu_quota', 'CPU time allowed per period, in microseconds.', ({ cpuQuotaMicros }) => cpuQuotaMicros),
   specFamily('memory_limit_bytes', 'Memory limit, in bytes; 0 if unlimited.', ({ memoryBytes = 0 }) => memoryBytes),
   specFamily(
     'memory_swap_limit_bytes',
