@@ -137,7 +137,7 @@ export function formatPlan({ made, ports }: MachinePlan): string {
   const rows: readonly (readonly [string, readonly string[]])[] = [
     ['packages', made.packages],
     ['users', made.users],
-    ['folders', made.folders],
+    ['paths', made.folders],
     ['units', made.units],
     ['ports', Object.entries(ports).map(([what, port]) => `${port} (${what})`)],
   ];

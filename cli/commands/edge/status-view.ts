@@ -27,10 +27,10 @@ export function formatProxyStatus(status: IngressProxyStatus, nowMs: number): st
     ...facts.map(([name, text]) => `${`${name}:`.padEnd(14)}${text}`),
     '',
     ...(hosts.length > 0
-      ? columnsOf([['HOST', 'PATH', 'LEADS TO', 'BY'], ...hosts.slice(0, ROWS_MAX)])
+      ? columnsOf([['HOST', 'PATH', 'BACKEND', 'SOURCE'], ...hosts.slice(0, ROWS_MAX)])
       : ['No routes are configured.']),
     ...(hosts.length > ROWS_MAX ? [`… and ${hosts.length - ROWS_MAX} more; use -o json to see all`] : []),
-    ...(certificates.length > 0 ? ['', ...columnsOf([['CERTIFICATE FOR', 'FROM', 'ENDS'], ...certificates])] : []),
+    ...(certificates.length > 0 ? ['', ...columnsOf([['CERTIFICATE FOR', 'FROM', 'EXPIRES'], ...certificates])] : []),
     ...openLines(status),
   ];
 }

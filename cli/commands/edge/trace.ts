@@ -115,7 +115,7 @@ function withAction(
   if (endpoints.length > 0)
     return {
       steps: [...steps, { about: 'pods', says: `${source} routes to ${endpoints.join(', ')}` }],
-      outcome: 'A pod answers it.',
+      outcome: 'A pod serves the request.',
     };
   const remedy = `kubectl get endpointslices -n ${source.split('/')[0]} shows its endpoints`;
   return {

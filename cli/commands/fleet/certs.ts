@@ -29,7 +29,7 @@ const clockHint =
 /** The exit code is 1 if a certificate is not yet valid, expires within 30 days or cannot be retrieved. */
 export async function certs(options: CertsOptions): Promise<void> {
   const lines = (await collectCertificates(options)).map((seen) => getCertificateStatus(seen, Date.now()));
-  const head = ['CERTIFICATE', 'WHERE', 'ENDS', 'LEFT', 'RENEWED BY'];
+  const head = ['CERTIFICATE', 'WHERE', 'EXPIRES', 'LEFT', 'RENEWED BY'];
   const text =
     options.output === 'json' ? [JSON.stringify(lines, undefined, 2)] : columnsOf([head, ...lines.map(formatCells)]);
   process.stdout.write(`${text.join('\n')}\n`);

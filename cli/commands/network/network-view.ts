@@ -38,7 +38,7 @@ function frontendLines({ fronts, frontsInAll }: NetworkStatus): string[] {
     .sort(([a = '', , one = ''], [b = '', , other = '']) => (`${a} ${one}` < `${b} ${other}` ? -1 : 1));
   const left = fronts.length < reportedFrontendsMax ? 0 : frontsInAll - fronts.length;
   return [
-    ...columnsOf([['SERVICE', 'KIND', 'ADDRESS', 'LEADS TO'], ...rows]),
+    ...columnsOf([['SERVICE', 'KIND', 'ADDRESS', 'ENDPOINTS'], ...rows]),
     ...(left > 0 ? [`… and ${left} more; use -n to select a namespace`] : []),
   ];
 }

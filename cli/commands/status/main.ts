@@ -67,7 +67,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
       ...fleet.problems.map((problem) => `  - ${problem}`),
     ];
   });
-  return [...columnsOf([['FOLDER', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
+  return [...columnsOf([['DIRECTORY', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
 }
 
 const isRoot = (): boolean => process.getuid?.() === 0;

@@ -30,7 +30,7 @@ const told: IngressProxyStatus = {
 };
 
 const cases: readonly (readonly [string, string, RegExp?])[] = [
-  ['http://web.localhost:8080/x?y', 'A pod answers it.'],
+  ['http://web.localhost:8080/x?y', 'A pod serves the request.'],
   ['http://web.localhost/', 'It fails: connection refused.', /it listens on 127.0.0.1:8080/],
   ['https://web.localhost:8443/', 'It fails: connection refused.', /--edge-ports/],
   ['http://api.example:8080/v1', 'It fails: 503.', /kubectl get endpointslices -n shop/],
@@ -54,7 +54,7 @@ test('one sees each rule once, who has a port, and a URL to open', (t) => {
     'Last change:  2026-01-01T00:00:00Z',
     'Port in use:  127.0.0.1:8443: nginx (process 812) listens there, and keeps it',
     '',
-    'HOST            PATH            LEADS TO                               BY',
+    'HOST            PATH            BACKEND                                SOURCE',
     'web.localhost   /               shop/web:8080, 2 pods                  Ingress/shop/web',
     'api.example     /v1 (exactly)   shop/idle:8080, no pod is ready: 503   Ingress/shop/web',
     '',
